@@ -63,8 +63,8 @@ final class HeadTable: Sendable {
         head(of: tenant, limit: .max) { .min }
     }
 
-    /// - Parameter begin: Returns the initial `storedThrough` of a new head. The head must not have accepted any
-    ///   samples before that time.
+    /// - Parameter begin: Returns the initial `storedThrough` of a new head, which must not be later than the arrival
+    ///   of the head's first sample.
     private func head(of tenant: TenantID, limit: Int, begin: () -> Int64) -> TenantHead? {
         state.withLock { state in
             if let head = state.heads[tenant] { return head }

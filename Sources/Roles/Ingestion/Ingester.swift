@@ -94,7 +94,8 @@ public final class Ingester: IngesterClient {
     ///
     /// Samples that are in a head by then can still be read, and later flushes include them.
     public func setLife(_ life: MemberLife) {
-        // Report a recent flush, because the previous run may have flushed just before it ended.
+        // Act as if all tenants had just been flushed, because the previous run may have flushed just before it ended.
+        // Responses then tell queriers not to rely on their cached list of blocks.
         if life.takesReads, !self.life.takesReads { heads.noteFlushOfAll() }
         journal.lifecycle.withLock { $0 = life }
     }
@@ -197,7 +198,8 @@ public final class Ingester: IngesterClient {
         if !first.isTemporary {
             append.memoryRefusal = refusal(ofNewSeries: batch.tenant, weight: limits.tenantWeight)
         }
-        // `watchMemory` runs only once a second, which is too slow to stop a flood of new series.
+        // Estimate the head's growth with each batch. `watchMemory` runs only once a second, which is too slow to stop
+        // a flood of new series.
         let isMeasured = first.memory.charge(batch, step: marks.step)
         var tenant = first
         defer { if isMeasured || tenant !== first { tenant.measure() } }

@@ -71,9 +71,9 @@ final class IngesterLog: Sendable {
     /// If one copy is damaged, the other still prevents samples from being stored again. Reading both copies has the
     /// same effect as reading one.
     ///
-    /// - Returns: nil if the record cannot be appended. A failed log accepts nothing, and during the replay of the old
-    ///   log the record would be out of order. Without the record, a restart after a crash replays and stores the cut's
-    ///   samples again, which is harmless.
+    /// - Returns: nil if the record is not appended, which happens in two cases. A failed log accepts no records. And
+    ///   during the replay of the old log, the record would be out of order. A missing record is harmless: after a
+    ///   crash, the cut's samples are replayed and stored again.
     func note(_ record: [UInt8]) -> LogTicket? {
         guard life.takesReads, log.failureReason == nil else { return nil }
         _ = append(record)

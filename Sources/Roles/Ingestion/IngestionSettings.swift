@@ -19,7 +19,9 @@ public struct IngestionSettings: Sendable {
     public var maximumSeriesPerBlock = 200_000
     /// About how many bytes of memory a block may take while it is written; a larger window becomes several blocks.
     package var maximumBlockMemory = Int.max
-    /// The approximate limit in bytes on a series' decoded samples per block; a larger series spans several blocks.
+    /// The approximate limit in bytes on the decoded samples of one series in one block.
+    ///
+    /// A series with more samples is split over several blocks.
     package var maximumSeriesSize = Int.max
     /// Maximum number of tenants; writes of further tenants are refused.
     public var maximumTenants = 100_000

@@ -114,8 +114,8 @@ final class TenantHead: Sendable {
     @discardableResult
     func measure() -> Int {
         let (size, overhead) = state.withReadLock { ($0.approximateSize, $0.head.flushOverhead) }
-        // Exclude the flush overhead, because a flush that is meant to free memory must not cause more refusals. The
-        // overhead can be large: a series with one sample grows by a third when it is cut.
+        // Exclude the extra memory that a running flush uses, because a flush that is meant to free memory must not
+        // cause more refusals. This overhead can be large: a series with one sample grows by a third when it is cut.
         memory.set(max(0, size - overhead))
         return size
     }

@@ -1,7 +1,7 @@
 public import ClusterInterface
 
-// Aliases for programs that were written against an earlier release. They have no deprecation attribute:
-// inside this target they shadow the types themselves, so every use would be a warning.
+// Aliases for programs that were written against an earlier release. They are not marked as deprecated, because they
+// shadow the original types inside this target. Every use of these types here would then cause a warning.
 
 /// An alias of the type in ClusterInterface.
 public typealias IngesterDirectory = ClusterInterface.IngesterDirectory

@@ -12,7 +12,8 @@ struct DeletionSource: Sendable {
         try DeletionRules(await store.deletionsInForce(of: tenant, overlapping: .all), parse: parse)
     }
 
-    /// The rules for a tenant's deletion requests with a number above `seen`, all treated as pending.
+    /// The rules for a tenant's deletion requests with a number above `seen`; each request is treated as pending,
+    /// whatever its phase.
     func missed(of tenant: TenantID, after seen: Int64) async throws -> DeletionRules {
         var missed = try await store.deletions(of: tenant, overlapping: .all)
             .filter { $0.number > seen }

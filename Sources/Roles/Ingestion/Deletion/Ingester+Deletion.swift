@@ -61,7 +61,10 @@ extension Ingester {
     /// The maximum number of exemplar removals, and of metadata removals, in one log record.
     private static let removalsPerRecord = 16_384
 
-    /// Removes series whose newest sample is deleted, deleted exemplars, and the metadata of metrics that are gone.
+    /// Removes deleted data from memory.
+    ///
+    /// That is the series whose newest sample is deleted, the deleted exemplars, and the metadata of metrics that have
+    /// no series left.
     private func removeDeleted(from tenant: TenantHead, _ rules: DeletionRules) async {
         guard rules.concern(.memory) else { return }
         let deleted = await deletedRanges(of: tenant, rules)

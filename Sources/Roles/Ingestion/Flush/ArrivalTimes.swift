@@ -5,7 +5,8 @@
 struct ArrivalTimes {
     /// All samples that were received before this time belong to cuts.
     private(set) var cutThrough = Int64.min
-    /// For each window end, the last time at which all uncut samples had timestamps before that end.
+    /// Pairs of a window end and the last wall-clock time at which all uncut samples had timestamps before that window
+    /// end.
     ///
     /// The entries are in ascending order.
     private var looks: [(windowEnd: Int64, at: Int64)] = []

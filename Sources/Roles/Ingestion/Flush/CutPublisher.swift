@@ -133,9 +133,9 @@ final class CutPublisher: Sendable {
         do {
             try await store.publish(block)
         } catch StoreError.deleted(_, let newest) where block.deletionsSeen == nil {
-            // Mark the block so that the processed deletions are not applied to it. This ingester flushed all affected
-            // samples before those deletions were processed, so the block has only samples that were written
-            // afterwards.
+            // Set `deletionsSeen`, so that the deletions that are already processed are not applied to this block. This
+            // ingester flushed all affected samples before those deletions were processed. So the block has only
+            // samples that were written afterwards.
             block.deletionsSeen = newest
             try await store.publish(block)
         }

@@ -11,7 +11,7 @@ struct FlushBackoff: Equatable {
 
     /// Wait after the first failure, in milliseconds.
     static let first: Int64 = 15_000
-    /// Longest wait, in milliseconds; after an outage all samples are stored within this time.
+    /// The longest wait in milliseconds, and thus the longest time between the end of an outage and the next attempt.
     static let longest: Int64 = 300_000
 
     /// Whether to try again now.

@@ -3,10 +3,10 @@ internal import MetricsModel
 
 /// Tracks the blocks that an ingester has flushed, and which of them the database is known to have.
 ///
-/// At first a block is *kept*: the archive has a copy of its bytes. The next `StoreMark` (a point in the database's
-/// history) becomes the block's *receipt*. Any database that has reached that mark contains the block. When the
-/// database has advanced far enough beyond the mark, the bytes are dropped and only a *trace* remains, which records
-/// the block's tenant and time range.
+/// At first a block is *kept*: the archive (`FlushArchive`, on the ingester's disk) has a copy of its bytes. The next
+/// `StoreMark` (a point in the database's history) becomes the block's *receipt*. Any database that has reached that
+/// mark contains the block. When the database has advanced far enough beyond the mark, the bytes are dropped and only a
+/// *trace* remains, which records the block's tenant and time range.
 ///
 /// Invariant: blocks and receipts are sorted by number, so the blocks without a receipt are the last ones.
 struct FlushJournal {
@@ -89,7 +89,8 @@ struct FlushJournal {
 
     /// The notes to save in the archive.
     ///
-    /// They are marked as incomplete while the disk has neither a copy nor a trace of some flushed block.
+    /// They are marked as incomplete as long as some flushed block has no record on the disk, either as a copy or as a
+    /// trace.
     var notesToSave: FlushNotes {
         var notes = notes
         if entries.contains(where: { !$0.isKept }) { notes.completeSince = nil }
@@ -119,7 +120,8 @@ struct FlushJournal {
     mutating func goBack(to terms: [String: Int64]) {
         notes.receipts = Array(notes.receipts.prefix { $0.mark.isReached(by: terms) })
         notes.traces = notes.traces.compactMap { trace in
-            // Shorten a trace that the database has partly reached, because its earlier blocks may have survived.
+            // Drop a trace if the database has reached none of its receipts. If the database has reached some of them,
+            // keep the trace and lower its mark, because its earlier blocks may have survived.
             guard let reached = terms[trace.mark.term], reached >= trace.firstProgress else {
                 return nil
             }

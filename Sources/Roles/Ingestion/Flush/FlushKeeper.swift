@@ -122,8 +122,8 @@ public final class FlushKeeper: BlockStore {
         let (term, seen) = (history.currentTerm, state.withLock { $0.deletionsSeen })
         let isNew = try await store.publish(block)
         var kept = block
-        // The copy records the number of the newest deletion that does not apply to the block. If the block is stored
-        // again, all deletions with higher numbers are applied to it.
+        // Record in the copy the number of the newest deletion that does not apply to the block. If the block has to be
+        // stored again, all deletions with higher numbers are applied to it.
         kept.deletionsSeen = block.deletionsSeen ?? seen
         let (entry, evicted) = state.withLock { $0.journal.add(block.record, in: term) }
         notKept.increment(by: evicted.count)
@@ -189,8 +189,9 @@ public final class FlushKeeper: BlockStore {
             limit: FlushJournal.maximumDeletions
         )
         if !doubtful.isEmpty {
-            // Set `seen` below the number of every request that the journal does not know, so that these requests apply
-            // to the restored blocks. A database that has lost commits may reuse request numbers.
+            // Requests that the journal does not know have to apply to the restored blocks. A database that has lost
+            // commits may reuse request numbers, so such a request can have a low number. Set `seen` below the numbers
+            // of all these requests.
             let unknown = state.withLock { $0.journal.unknown(among: deletions) }
             let seen = unknown.reduce(status.deletionsSeen) { min($0, $1.number - 1) }
             try await storeAgain(doubtful, in: term, seenAtMost: seen)
@@ -220,7 +221,8 @@ public final class FlushKeeper: BlockStore {
         }
     }
 
-    /// Records that this ingester has checked the term, so that queries stop waiting for it.
+    /// Records in the database that this ingester has checked for lost blocks in `term`, so that queries stop waiting
+    /// for the check.
     ///
     /// If the database has lost commits, a completed check is recorded only once the queriers' copy of the ring is
     /// known to include this ingester.

@@ -85,8 +85,9 @@ struct Flusher: Sendable {
                         isUrgent: isUrgent,
                         report: &report
                     )
-                    // This tenant had to wait for possible withdrawals. Now that the store is known to work, cut all
-                    // remaining tenants at once, so that their waits overlap.
+                    // This tenant's cut had to wait, because distributors could still withdraw samples. The cuts of the
+                    // remaining tenants probably have to wait too. The store has just proved to work, so cut all of
+                    // them at once and let their waits overlap.
                     if begun[index].heldUntil != nil {
                         for other in tenants[begun.count...] {
                             begun.append(await begin(other, before: end))
@@ -138,7 +139,8 @@ struct Flusher: Sendable {
             guard let end = end(state, now) else { return nil }
             state.arrivals.cut(before: end)
             begun.takesAll = end == .max
-            // Advance the schedule even if there is nothing to cut, because each attempt takes a pass over all series.
+            // Advance the schedule even if there is nothing to cut. Otherwise the window would stay due, and each
+            // further attempt would scan all series.
             if end < .max { state.schedule.cut(before: end) }
             guard state.head.startCut(id: id, before: end) else {
                 state.head.startRemovingSeries(idleSince: now - idleTime)
@@ -174,10 +176,12 @@ struct Flusher: Sendable {
             tenant.state.withLock { $0.head.continueFinishing(limit: Self.seriesPerSlice) }
         }
         tenant.state.withLock { state in
-            // A cut that is still pending has series that other replicas are expected to store first.
+            // Stop here if a cut is still pending. Such a cut waits for other replicas to store their share of its
+            // series.
             guard state.pendingCuts.isEmpty else { return }
-            // All samples before the last cut are stored now, including those of earlier attempts. Older pending
-            // exemplars have no samples left to be stored with, so they expire.
+            // All samples before the last cut are stored now, including those of earlier attempts. Exemplars are stored
+            // together with samples of about the same time. So expire the older exemplars that still wait, because no
+            // such samples are left.
             let over = min(now, state.schedule.cutBefore)
             state.exemplars.expirePending(
                 before: BlockExemplars.times(around: over...over).lowerBound
@@ -238,7 +242,8 @@ struct Flusher: Sendable {
                 tenant.state.withLock { $0.sharedCuts[cut] = now }
                 return
             }
-            // If the clock was set back, the delay must still end.
+            // Wait until `replicaDelay` has passed. Stop waiting if the clock was set back, because the wait could then
+            // be very long.
             guard now >= sharedAt + settings.replicaDelay || now < sharedAt else { return }
         }
         try await publisher.publish(cut, of: tenant, .missing, report: &report)

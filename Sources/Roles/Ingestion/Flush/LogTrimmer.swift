@@ -96,8 +96,9 @@ final class LogTrimmer: Sendable {
         }
     }
 
-    /// Starts a new log segment, writes the tenant's exemplars and metadata to it again, and returns the resulting
-    /// trim.
+    /// Starts a new log segment, and writes the tenant's exemplars and metadata to it again.
+    ///
+    /// - Returns: The first segments that a replay of the tenant still needs.
     private func beginSegment(for tenant: TenantHead) -> TenantTrim {
         tenant.state.withLock { state in
             log.rotate()

@@ -23,8 +23,8 @@ extension Ingester {
     public func watchMemory() async -> FlushReport? {
         metrics.memoryLimit.record(marks.limit)
         let isHigh = measureMemory() > marks.highMark
-        // Do nothing during a replay, because the replay refers to series by number. The replay calls `relieveReplay`
-        // itself at points where series can safely be removed.
+        // Do nothing during a replay, because removing series would invalidate the series numbers that the replay uses.
+        // The replay calls `relieveReplay` itself at points where series can safely be removed.
         guard isHigh, life.takesReads, relief.withLock({ $0.isDue(at: now()) }) else {
             return nil
         }

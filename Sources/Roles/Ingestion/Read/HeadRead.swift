@@ -55,8 +55,9 @@ struct HeadRead: Sendable {
 
     var state: ReadWriteLock<TenantHead.State> { head.state }
 
-    /// - Throws: ``IngesterError/overloaded(what:limit:)`` if the process is so short of memory that a search of many
-    ///   series has to end.
+    /// Checks that the process has enough memory to continue a search of many series.
+    ///
+    /// - Throws: ``IngesterError/overloaded(what:limit:)`` if it has not.
     func checkMemory() throws(IngesterError) {
         if let shortage = ledger.shortage(forLargeWorkOf: head.tenant) {
             throw IngesterError(shortage)

@@ -47,8 +47,9 @@ extension Ingester {
         }.counts
     }
 
-    /// Merges equal groups and sorts them by first fingerprint, which matches the order of an aggregation over the
-    /// series.
+    /// Merges groups with equal label values, and sorts the result by the smallest fingerprint in each group.
+    ///
+    /// An aggregation over the individual series would produce the groups in the same order.
     private static func merged(_ parts: some Sequence<SeriesGroup>) -> [SeriesGroup] {
         var groups: [SeriesGroup] = []
         var indexes: [SeriesGroup.Values: Int] = [:]

@@ -81,7 +81,7 @@ extension Ingester {
 
     /// Returns the timestamp of each series' newest sample, and the series' group when grouping by `labels`.
     ///
-    /// The result is nil if this information is not enough to count the series.
+    /// The result is nil if there are too many `labels`, or if the newest sample of some series may be a histogram.
     private func newestSamples(
         _ request: SelectRequest,
         by labels: [String]

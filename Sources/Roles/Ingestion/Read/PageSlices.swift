@@ -9,7 +9,8 @@ struct PageSlices {
     private let request: SelectRequest
     private let content: ItemContent
     private let pieceSize: Int
-    /// The remaining series that were requested by fingerprint; nil if there is a search.
+    /// The series that were requested by fingerprint and are not packed yet; nil if the series are found by a search
+    /// instead.
     private var wanted: ArraySlice<Fingerprint>?
     private var search: SeriesSearch?
     /// The maximum number of candidate series in the next slice.

@@ -22,13 +22,14 @@ extension Ingester {
 
     /// Tries to accept writes again after the log has failed.
     ///
-    /// First, all samples in memory are flushed. This is needed because some of them may be missing from the log, and
-    /// so were not acknowledged; if the client resent them, they would be acknowledged as duplicates without being
-    /// durable. After the flush the old segments are no longer needed, and are deleted to make room for a new one.
+    /// First, all samples in memory are flushed. Some of them may be missing from the log, and so were never
+    /// acknowledged. Without the flush, a client's retry of such a sample would be acknowledged as a duplicate although
+    /// the sample is not durable. After the flush the old segments are no longer needed, and are deleted to make room
+    /// for a new one.
     ///
     /// - Returns: nil if the log has not failed.
     public func recoverLog() async -> LogRecovery? {
-        // Segments that are still to be read must not be deleted.
+        // Do not recover during the replay, because the recovery deletes segments that the replay still has to read.
         guard life.takesReads, log.failureReason != nil else { return nil }
         let report = await flushAll()
         guard report.failures.isEmpty, heads.all.allSatisfy(\.isStored) else {

@@ -36,11 +36,10 @@ extension Ingester {
 
     /// Closes the log segment with the writes that have arrived during the replay, so that it can be replayed too.
     ///
-    /// Call it after the old segments were read, and again after reading the segments that it returns, until `isLast`
-    /// is true. Writes wait during that last round.
+    /// Call this method after the old segments were read. Then read the segments up to `end` and call it again, until
+    /// `isLast` is true. Writes wait during that last round.
     ///
-    /// - Returns: A tuple whose `end` is one past the number of the last segment to read, or nil if there is nothing to
-    ///   read.
+    /// - Returns: `end` is one past the number of the last segment to read; it is nil if there is nothing to read.
     public func endArrivals() async -> (end: UInt64?, isLast: Bool) {
         await replayer.endArrivals()
     }

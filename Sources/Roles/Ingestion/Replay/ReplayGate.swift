@@ -84,7 +84,10 @@ final class ReplayGate: Sendable {
         }
     }
 
-    /// Begins the next round; new writes belong to a later one, unless this is the last.
+    /// Begins the next round.
+    ///
+    /// Writes that arrive from now on are replayed in a later round. If this round is the last, they wait until it has
+    /// ended.
     func beginRound() -> Round {
         let (isLast, temporaryHeads) = state.withLock { state -> (Bool, HeadTable?) in
             guard case .replaying(let heads) = state.phase else { return (true, nil) }

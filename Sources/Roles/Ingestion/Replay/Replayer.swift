@@ -35,7 +35,8 @@ struct Replayer: Sendable {
             journal.checkpoints.withLock { $0.noteSize(size) }
             return restored
         } catch {
-            // Clear the heads only if the restore has begun; without a checkpoint they may already hold writes.
+            // Clear the heads only if records of the checkpoint were already added. Otherwise the heads hold nothing
+            // from the checkpoint, but may already hold new writes.
             if restore.hasBegun { heads.removeAll() }
             throw error
         }

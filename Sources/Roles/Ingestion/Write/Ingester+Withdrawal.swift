@@ -69,8 +69,9 @@ extension Ingester {
             guard !withdrawn.samples.isEmpty else { return [] }
             let removed = state.head.withdraw(withdrawn)
             guard !removed.isEmpty else { return [] }
-            // Log only the samples that were removed. Samples in a sealed cut stay because they may already be in a
-            // block, and a replay does not know which cuts were sealed.
+            // Log only the samples that were really removed. The head keeps the samples of a sealed cut (a cut that is
+            // being stored), because they may already be in a block. A replay does not know which cuts were sealed, and
+            // would remove those samples too.
             withdrawn.samples.removeAll { !removed.contains($0) }
             let change = latestChange.add(1, ordering: .relaxed).newValue
             for time in removed.sorted() { _ = state.changes.note(time, number: change) }

@@ -7,7 +7,9 @@ internal import MetricsModel
 /// and of each later write that found its sample to be a duplicate. Memory for these counts is limited; if a count is
 /// lost, the copy is not removed.
 struct RepeatedSamples {
-    /// An index of the part of the ring buffer that one withdrawal has scanned, so that no position is scanned twice.
+    /// An index of the part of the ring buffer ``RepeatedSamples/keys`` that one withdrawal has scanned so far.
+    ///
+    /// The index ensures that no position is scanned twice.
     struct Reading {
         fileprivate var range: Range<UInt64>
         /// The positions of each key.
@@ -64,7 +66,8 @@ struct RepeatedSamples {
         counts[reading.receipt] = count
         let first = counts.keys.reduce(reading.receipt, min)
         extend(&reading, from: first)
-        // Every write except the one that created the copy has recorded it as a duplicate.
+        // Each write that relies on the copy has recorded one duplicate, except for the write that created the copy. So
+        // all of them have withdrawn the sample if there are more withdrawals than duplicates.
         let found = reading.positions[key]?.count { $0 >= first } ?? 0
         if counts.values.reduce(0, +) > found { return true }
         releaseCount += 1

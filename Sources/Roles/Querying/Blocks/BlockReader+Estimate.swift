@@ -17,7 +17,7 @@ struct StoredEstimate: Sendable {
     var size = 0
     /// The timestamp of the last sample of all blocks plus one, in milliseconds.
     var end = Int64.min
-    /// Time that blocks cover, in milliseconds, added up over all series.
+    /// The sum over all blocks of the block's time span in milliseconds, multiplied by its number of counted series.
     fileprivate var covered = 0.0
 
     /// Average time between two samples of a series, in milliseconds; nil if no block has any.
@@ -28,11 +28,11 @@ extension BlockReader {
     /// The bytes that one fingerprint takes in a `Set`, including its share of the unused capacity.
     private static var setEntrySize: Int { 40 }
 
-    /// Estimates what ``select(_:memory:check:)`` would read.
+    /// Estimates what ``select(_:use:memory:probe:check:)`` would read.
     ///
-    /// Series are selected by reading label pages, which the query needs as well and which stay in the cache. If a
-    /// block has more than `maximumLabelSize` bytes of such pages, they are not read, and all series of the metrics
-    /// that may match are counted.
+    /// The matching series are found by reading label pages. The query needs these pages too, and will find them in the
+    /// cache. If a block has more than `maximumLabelSize` bytes of such pages, they are not read, and all series of the
+    /// metrics that may match are counted.
     func estimate(
         _ request: SelectRequest,
         maximumLabelSize: Int,
@@ -67,9 +67,9 @@ extension BlockReader {
         return estimate
     }
 
-    /// The time range of each block that has the request's metrics, and its number of samples of these metrics.
+    /// For each block that has the requested metrics, its time range and the number of samples of these metrics.
     ///
-    /// Only directories are read, so matchers on other labels are ignored.
+    /// Only directories are read, so matchers on labels other than the metric name are ignored.
     func metricSampleCounts(
         _ request: SelectRequest
     ) async throws -> [(range: TimeRange, sampleCount: Int)] {

@@ -55,8 +55,9 @@ struct BlockReader: Sendable {
         check: @Sendable () throws -> Void
     ) async throws -> [StoredSelection] {
         var found = try await find(request, use: use, memory: memory, check: check)
-        // A range that ends at midnight includes the first millisecond of the next block, in which few series have a
-        // sample. So timestamps are read first, to drop the other series.
+        // A range that ends at midnight includes just the first millisecond of the next day's block. Few series have a
+        // sample at exactly that time. So read only the timestamps of such a block first, and drop the series without a
+        // sample in the range.
         for (index, selection) in found.enumerated()
         where selection.block.range.start &+ 1 == request.range.end && selection.summarySlot == nil
         {
@@ -96,7 +97,7 @@ struct BlockReader: Sendable {
 
     /// The matching series of each block, oldest block first, without their samples.
     ///
-    /// - Parameter memory: See ``select(_:memory:check:)``.
+    /// - Parameter memory: See ``select(_:use:memory:probe:check:)``.
     func find(
         _ request: SelectRequest,
         use: SummaryUse? = nil,
@@ -114,7 +115,7 @@ struct BlockReader: Sendable {
     ///
     /// - Parameters:
     ///   - wanted: The series to load, for each selection.
-    ///   - memory: See ``select(_:memory:check:)``.
+    ///   - memory: See ``select(_:use:memory:probe:check:)``.
     func load(
         _ found: [StoredSelection],
         _ wanted: [[BlockSeries]],

@@ -99,10 +99,12 @@ final class StoredSelection: Sendable {
     }
 
     private static let samplesPerKept = 32
-    /// The number of samples that a series needs for a summary to provide `.pairs`: most of a day at 30 s intervals.
+    /// The minimum number of samples with which a series' summary has the last two samples of each window (`.pairs`).
+    ///
+    /// This number corresponds to most of a day at 30 s intervals.
     private static let fewestForPairs = 2000
-    /// The minimum number of floats that a series needs per window boundary of the query, for skipping samples to save
-    /// time.
+    /// The minimum number of floats per series and window boundary at which it pays to read only the samples around the
+    /// boundaries.
     ///
     /// A histogram counts as two floats.
     private static let samplesPerEdge = 16
@@ -153,10 +155,11 @@ final class StoredSelection: Sendable {
         return true
     }
 
-    /// Summarizes a series while decoding its samples, keeping those around the window boundaries of one query.
+    /// Decodes the floats of a series, keeps those around the window boundaries of one query, and summarizes the rest.
     ///
     /// - Parameter windows: The query's windows; if they are short, decoding all their samples is faster than
     ///   summarizing.
+    /// - Returns: false if the series is not summarized, so that the caller has to decode its samples.
     func summarize(
         _ index: Int,
         keeping kept: KeptTimes,
@@ -188,7 +191,8 @@ final class StoredSelection: Sendable {
 
     /// The number of floats above which a series is trimmed to the requested range, and is not summarized.
     ///
-    /// Such a series may be spread over many blocks, and a read of a short range cannot hold all of it in memory.
+    /// Such a large series may be spread over many blocks. Without trimming, even a read of a short range could need
+    /// more memory than it has.
     private static let manyFloats = 1 << 16
 
     /// Appends the samples of a series.

@@ -60,8 +60,10 @@ final class CatalogCache: Sendable {
         }.deletions.filter { $0.phase == .done || $0.range.overlaps(request.range) }
     }
 
-    /// A store that reads the catalog through this cache, for a query whose ingesters have just reported no recent
-    /// flush.
+    /// Returns a store that reads the catalog through this cache.
+    ///
+    /// Use it only for a query whose ingesters have just reported that they have not flushed recently. Otherwise the
+    /// cached list could lack a new block.
     func catalog(of store: any BlockStore, after ingesters: [String]) -> any BlockStore {
         CachedCatalog(store: store) { tenant, range in
             let key = Key(tenant: tenant, range: Self.widened(range), ingesters: ingesters)

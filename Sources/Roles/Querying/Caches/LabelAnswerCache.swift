@@ -53,7 +53,8 @@ struct LabelAnswerCache: Sendable {
 
     subscript(lookup: Lookup) -> [String]? { cache[lookup.key] }
 
-    /// Caches an answer, unless a matcher was interrupted, because the answer may then be incomplete.
+    /// Caches an answer, unless one of the lookup's matchers was interrupted, which may have left the answer
+    /// incomplete.
     func insert(_ answer: [String], for lookup: Lookup) {
         guard !lookup.matchers.contains(where: \.wasInterrupted) else { return }
         var size = lookup.key.matchers.reduce(256 + answer.sizeInList) { $0 + $1.size }

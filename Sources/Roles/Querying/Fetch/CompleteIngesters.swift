@@ -60,8 +60,8 @@ final class CompleteIngesters: IngesterDirectory {
 
     /// The ingesters on the ring, with the failure tolerance lowered so that at least one failure domain has to answer.
     ///
-    /// One answer is always needed, because only a current member can confirm that the ingesters that have left had no
-    /// samples in the requested time range.
+    /// Ingesters that have left the ring may have had samples in the requested time range. Only a current member can
+    /// rule that out, so one answer is always needed.
     private func readersWithOneRequired() -> ReadSet {
         var set = base.readers()
         if set.members.isEmpty, set.missing.isEmpty {

@@ -92,7 +92,9 @@ extension Fetcher {
         }
     }
 
-    /// Matchers for a few labels that all the given series share, so that a check reads few other series.
+    /// Returns matchers for a few labels that all the given series share.
+    ///
+    /// A request that checks these series uses the matchers, so that it reads few other series.
     private static func commonMatchers(of series: [Labels]) throws -> [LabelMatcher] {
         try series[0].pairs.prefix(32)
             .map { try LabelMatcher(name: $0.name, operation: .equal, value: $0.value) }

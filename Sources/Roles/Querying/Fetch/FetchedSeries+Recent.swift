@@ -26,15 +26,16 @@ extension FetchedSeries {
             guard chunk.minTime > newest,
                 try Self.decodeValues(of: page.view(of: chunk), into: &values, &times)
             else { return false }
-            // Leave a longer series to the general read path, which charges for its memory.
+            // Leave a series with more samples to the general read path. That path charges the decoded samples to the
+            // memory account, and this one does not.
             guard values.count <= Self.maximumSamplesPerChunk / 8 else { return false }
             newest = chunk.maxTime
         }
         return accept(values, times)
     }
 
-    /// Whether no samples have to be filtered out, either by deletion and retention rules or because they are before
-    /// `oldest`.
+    /// Whether all samples are kept: no deletion or retention rule applies, and `oldest` is nil or before the requested
+    /// range.
     private var keepsAllSamples: Bool {
         rules.isEmpty && (oldest.map { $0 < range.start } ?? true)
     }

@@ -48,7 +48,7 @@ extension FetchedSeries {
 
     var hasSummaries: Bool { !kept.isEmpty || stored.contains { $0.summarySlot != nil } }
 
-    /// The samples of a block that must not be omitted, whatever the query is.
+    /// The samples of a block that have to be read individually for any query, and so cannot be replaced by a summary.
     private struct NeededSamples {
         /// For each series, whether its stored summary may be read.
         var allowsSummary: [Bool]
