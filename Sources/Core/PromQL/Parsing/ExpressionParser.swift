@@ -8,9 +8,10 @@ struct ExpressionParser {
     private(set) var lastEnd = 0
     /// The construct that error messages about an unexpected token mention.
     var context = SyntaxContext.query
-    /// Matching clauses between operands that are not both vectors.
+    /// The vector matching clauses, such as `on (job)`, of operations whose operands are not both vectors.
     ///
-    /// They are not part of the tree, but may cause errors in the type checker.
+    /// These clauses are not stored in the tree. They are kept here so that the type checker can report errors about
+    /// them.
     var inapplicableMatchings: [SourceRange: VectorMatching] = [:]
     private var lexer: Lexer
     private var lookahead: Token?
@@ -27,7 +28,7 @@ struct ExpressionParser {
     private(set) var interruption: EvaluationError?
     private var tokenCount = 0
 
-    /// The memory of the tree is charged for `tokenCount` tokens at a time, at `tokenSize` bytes each.
+    /// The memory for the tree is charged in batches of `tokenCount` tokens, at `tokenSize` bytes per token.
     private static let charge = (tokenCount: 256, tokenSize: 128)
 
     init(
@@ -48,7 +49,7 @@ struct ExpressionParser {
         lexer = Lexer(bytes)
     }
 
-    /// A part of the tree with its depth, which is limited.
+    /// A subtree and its depth, which must not exceed ``Parser/maximumDepth``.
     struct Node {
         var expression: Expression
         var depth: Int

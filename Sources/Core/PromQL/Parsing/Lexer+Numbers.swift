@@ -1,8 +1,8 @@
 extension Lexer {
     /// Reads a number or duration, beginning with its first character.
     ///
-    /// This determines only where it ends. Whether `1e+` is a valid number or `5m5m` a valid duration is
-    /// checked when it is used.
+    /// This function only determines where the token ends. Whether `1e+` is a valid number, or `5m5m` a valid duration,
+    /// is checked when the parser uses the token.
     mutating func numberOrDuration() throws(ParseError) -> Token {
         position = start
         if scanNumber() { return token(.number) }

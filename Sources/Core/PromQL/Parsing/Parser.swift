@@ -70,8 +70,9 @@ public enum Parser {
 
     /// Parses the canonical text of a stored selector, such as that of a deletion request, and returns its matchers.
     ///
-    /// U+FFFD is escaped first, because earlier releases stored it unescaped and the lexer refuses that form. A parse
-    /// error would fail the tenant's queries and deletions, and nobody can edit a stored selector to correct it.
+    /// Each U+FFFD is escaped before parsing, because earlier releases stored this character unescaped and the lexer
+    /// refuses that form. Parsing must succeed: an error would make the tenant's queries and deletions fail, and nobody
+    /// can edit a stored selector to correct it.
     package static func storedMatchers(
         _ text: String,
         control: EvaluationControl? = nil

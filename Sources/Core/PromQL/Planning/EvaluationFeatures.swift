@@ -12,6 +12,7 @@ public struct EvaluationFeatures: OptionSet, Sendable, Hashable {
     public static let typeAndUnitLabels = EvaluationFeatures(rawValue: 1 << 1)
     /// Start timestamps are used to find resets of counters (`use-start-timestamps`).
     public static let startTimestamps = EvaluationFeatures(rawValue: 1 << 2)
-    /// An instant vector keeps the order of its operands, as in Prometheus, instead of being sorted by labels.
+    /// The elements of an instant vector keep the order that they had in the operands, as in Prometheus, instead of
+    /// being sorted by labels.
     package static let operandOrder = EvaluationFeatures(rawValue: 1 << 3)
 }

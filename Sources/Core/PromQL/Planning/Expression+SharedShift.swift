@@ -1,7 +1,7 @@
 extension Expression {
-    /// The time shift that all elements of the result share.
+    /// The time shift (`offset` and `@`) that applies to all elements of the result.
     ///
-    /// Selectors inside scalars do not count, because no element gets its labels from them.
+    /// Selectors inside scalar operands are ignored, because no element gets its labels from those selectors.
     ///
     /// - Parameter outer: The combined shift of the subqueries around the expression.
     /// - Returns: nil if the selectors read different times, or if a vector has no selector, such as `vector(1)`.

@@ -5,7 +5,8 @@ extension Expression {
         case .number, .string: true
         case .vectorSelector(let node): node.shift.at != nil
         case .matrixSelector(let node): node.selector.shift.at != nil
-        // A subquery needs its own `@`: otherwise the number of inner steps can change from one outer step to the next.
+        // A subquery is step-invariant only if it has its own `@`. Without one, the number of inner steps can change
+        // from one outer step to the next.
         case .subquery(let node): node.shift.at != nil
         case .parenthesized(let node): node.expression.isStepInvariant
         case .unary(let node): node.operand.isStepInvariant

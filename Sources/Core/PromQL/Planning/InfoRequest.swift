@@ -37,8 +37,8 @@ struct InfoRequest {
 
     /// The matchers with which info series are fetched.
     ///
-    /// They test only the metric name, because series without the requested labels are needed too. If none of
-    /// `nameMatchers` uses `=` or `=~`, a matcher is added that requires the suffix `_info`.
+    /// These matchers test only the metric name, because `info` also needs the info series that lack the requested
+    /// labels. If none of `nameMatchers` uses `=` or `=~`, a matcher is added that requires the suffix `_info`.
     var fetchedMatchers: [LabelMatcher] {
         guard !nameMatchers.contains(where: Self.isPositive),
             let suffix = try? LabelMatcher(

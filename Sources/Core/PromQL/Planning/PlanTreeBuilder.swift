@@ -2,7 +2,7 @@ internal import MetricsModel
 
 /// Builds the description of each node of a plan.
 ///
-/// It follows the same rules as the evaluation.
+/// The builder applies the same rules as the evaluator to decide how each node is computed.
 struct PlanTreeBuilder {
     private let plan: QueryPlan
     private let planner: SelectorPlanner

@@ -128,8 +128,9 @@ struct SelectorPlanner {
         var all = [edges(before: 0, windowLength: window)]
         if selector.edges != .plain {
             guard let window, fact == .counter || function == .delta else { return nil }
-            // Anchored and smoothed windows need the samples on both sides of each window edge. They also count the
-            // samples within the lookback delta beyond the window, so the limits of the lookback are edges too.
+            // Anchored and smoothed windows need the samples on both sides of each window edge. They also use the
+            // samples that lie up to the lookback delta outside the window, so the outer limits of that lookback count
+            // as edges too.
             let lookback = parameters.lookbackDelta
             all += [edges(before: window), edges(before: window.saturatingAdd(lookback))]
             if selector.edges == .smoothed { all.append(edges(before: -lookback)) }

@@ -36,8 +36,8 @@ package struct ShardedAggregations: Sendable {
     package var selectors: Set<Int> { Set(operands.values.map(\.index)) }
 
     private static func operand(_ expression: Expression, _ plan: QueryPlan) -> Operand? {
-        // A step-invariant result is computed once, and its series are not ordered by fingerprint, so it cannot be
-        // sharded.
+        // Sharding needs the series in the order of their fingerprints. A step-invariant result is computed once and
+        // does not have that order, so it cannot be sharded.
         guard !expression.isStepInvariant else { return nil }
         let inputs: [Expression]
         switch expression {
@@ -60,7 +60,7 @@ package struct ShardedAggregations: Sendable {
 }
 
 extension AggregationOperator {
-    /// Whether it adds each element to its group as soon as the element is computed.
+    /// Whether the aggregation adds each element to its group as soon as the element is computed.
     fileprivate var isFolded: Bool {
         [.sum, .average, .minimum, .maximum, .count, .group, .standardVariance, .standardDeviation]
             .contains(self)

@@ -53,7 +53,7 @@ struct TotalSelectors {
 }
 
 extension QueryPlan {
-    /// The beginning of the warning for deltas that are treated as totals.
+    /// The first words of the warning that a query treats a series of deltas as running totals.
     package static let deltasAsTotals = "the samples are deltas, not running totals"
 
     /// Whether the query's result contains the raw samples of a series of deltas, rather than an increase computed from

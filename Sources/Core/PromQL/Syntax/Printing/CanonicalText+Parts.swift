@@ -39,8 +39,9 @@ extension CanonicalText {
         switch shift.offset {
         case 0: return ""
         case Int64.min / 1_000_000:
-            // `offset NaN` becomes `Int64.min` nanoseconds. Negating `Int64.min` in 64 bits gives the same negative
-            // value, so unlike other negative offsets, this offset is printed without being negated.
+            // `offset NaN` becomes `Int64.min` nanoseconds. Other negative offsets are negated before they are printed
+            // after the minus sign. This offset is not, because negating `Int64.min` in 64 bits gives the same negative
+            // value.
             return " offset -" + DurationText.text(milliseconds: shift.offset)
         case ..<0: return " offset -" + DurationText.text(milliseconds: -shift.offset)
         default: return " offset " + DurationText.text(milliseconds: shift.offset)
