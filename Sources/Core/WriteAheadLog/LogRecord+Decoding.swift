@@ -1,9 +1,10 @@
 internal import MetricsModel
 
 extension LogRecord {
-    /// Decodes one record from untrusted bytes that ``LogRecordEncoder`` should have written.
+    /// Decodes one record from untrusted bytes in the format that ``LogRecordEncoder`` writes.
     ///
-    /// Allocates at most forty times the input size: each input byte can hold two samples of 20 bytes.
+    /// Decoding allocates at most forty times the input size, because each input byte can encode two samples, which
+    /// take 20 bytes each in memory.
     public init(decoding bytes: UnsafeRawBufferPointer) throws(LogRecordError) {
         var scanner = RecordScanner(bytes)
         let head = try scanner.byte()
@@ -123,7 +124,7 @@ extension LoggedSamples {
     private mutating func readColumns(_ scanner: inout RecordScanner) throws(LogRecordError) {
         let start = scanner.offset
         let announced = try scanner.varint()
-        // A value takes at least half a byte.
+        // Each value takes at least half a byte, so the remaining bytes limit the number of samples.
         guard announced <= 2 * scanner.remaining else {
             throw .countTooLarge(announced, offset: start)
         }

@@ -11,8 +11,8 @@ struct BirthCheck {
     let sources: [[LabelMatcher]]
     /// The selectors that determine the length of an extended lookback.
     ///
-    /// The lookback is extended, to at most 32 days, until it includes samples that match these selectors. The value is
-    /// nil if counting with an extended lookback would be too slow.
+    /// The lookback is extended, to at most 32 days, until it includes samples that match these selectors. This
+    /// property is nil if counting with an extended lookback would be too slow.
     let lookbackSources: [[LabelMatcher]]?
     /// The warning for a target that is scraped again after a long gap.
     let unscraped: ByteString
@@ -77,8 +77,8 @@ struct BirthCheck {
 
     /// Finds the targets and series that seemed new in `counts` but may have samples before the lookback.
     ///
-    /// - Returns: The times at which those targets reappear, and those series, keyed by their labels. `isComplete` is
-    ///   false if the search for older or removed samples failed.
+    /// - Returns: `targets` holds the times at which such targets reappear. `series` holds the series found, keyed by
+    ///   their labels. `isComplete` is false if the search for older or removed samples failed.
     private func returns(
         in counts: TrafficCounts
     ) async throws -> (targets: Set<Int64>, series: [Labels: NewSeries.Return], isComplete: Bool) {

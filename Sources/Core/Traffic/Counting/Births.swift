@@ -9,7 +9,8 @@ struct Births {
     private struct Target {
         /// The times at which the target was already being scraped.
         ///
-        /// For each uninterrupted run of samples of the target's series, this covers the second sample to the last.
+        /// For each uninterrupted run of samples in one of the target's series, these are the times from the second
+        /// sample to the last sample.
         var watched = Coverage()
         var interval: Int64?
         var series: [Lifetime] = []
@@ -26,14 +27,14 @@ struct Births {
 
     /// The longest time in milliseconds for which a target can go unscraped without counting as a new target.
     ///
-    /// The rule applies only if other targets are scraped in the meantime. It limits how far back samples must be read,
-    /// and how many hours of a ``Recording`` a late sample can change.
+    /// After a longer gap, the target counts as new only if other targets were scraped during the gap. This constant
+    /// limits how far back samples must be read, and how many hours of a ``Recording`` a late sample can change.
     static let longestGap = Slots.day
-    /// The allowances, in events, for the first values of series.
+    /// The number of events by which the first values of series may exceed their expected value and still count as new
+    /// events.
     ///
-    /// First values count as new events if they exceed the expected value by at most the allowance. The expected value
-    /// follows from the later rate of the series. `young` applies to a new pod, `watched` to a pod that was already
-    /// being scraped, and `job` to a short job.
+    /// The expected value is estimated from the rate at which the series grow afterwards. `young` applies to a new pod,
+    /// `watched` to a pod that was already being scraped, and `job` to a short job.
     private static let burst = (young: 10.0, watched: 10_000.0, job: 100_000.0)
     /// A target that is scraped for longer than this many milliseconds is not a short job.
     private static let jobTime = 10 * Slots.minute
@@ -107,9 +108,9 @@ struct Births {
         value > rate * startTime(interval: interval) + burst.young
     }
 
-    /// The finder of hidden counter resets for a target; nil if no series of the target has an interruption.
+    /// The ``HiddenResets`` of a target, which finds the counter resets that do not show as a decrease.
     ///
-    /// Call ``finish(scrapes:)`` first.
+    /// The result is nil if no series of the target has an interruption. Call ``finish(scrapes:)`` first.
     func hiddenResets(of target: Labels) -> HiddenResets? { targets[target]?.hiddenResets }
 
     /// Whether the target's first values are low enough for a process that has just started, given the rate at which
@@ -147,10 +148,10 @@ struct Births {
 
     /// Returns the times of the target's first scrapes if its process has just started; otherwise an empty array.
     ///
-    /// The expected sum of the first values is the number of events in two scrape intervals plus a minute, at the rate
-    /// that follows these values. `excess` is the amount by which the actual sum exceeds the expected sum. The process
-    /// has just started if `excess` is at most the allowance in `burst`. The allowance is 0 if no target was already
-    /// being scraped when this target appeared.
+    /// A process that has just started is expected to have counted events for two scrape intervals plus a minute, at
+    /// the rate that its counters show afterwards. `excess` is the amount by which the sum of the first values exceeds
+    /// that expectation. The process counts as just started if `excess` is at most the allowance in `burst`. The
+    /// allowance is 0 if no other target was being scraped when this target appeared.
     private func firstScrapes(of target: Target) -> (times: [Int64], excess: Double) {
         let (start, interval) = (
             target.series.lazy.map(\.start).min() ?? 0, target.interval ?? Slots.minute
@@ -170,8 +171,8 @@ struct Births {
 
     /// Returns the times at which series with new events appear on a target that was already being scraped.
     ///
-    /// Old counters also appear if a relabeling rule no longer drops them. They are recognized, and excluded, because
-    /// their values far exceed the events of one scrape interval.
+    /// An old counter can also appear on such a target, if a relabelling rule stops dropping it. Its first value far
+    /// exceeds the events of one scrape interval, so the time of its appearance is excluded.
     private func laterScrapes(of target: Target) -> [Int64] {
         Dictionary(grouping: target.series, by: \.start).filter {
             target.watched.contains($0) && $1.map(\.firstValue).sum <= target.highestBirth

@@ -38,9 +38,10 @@ struct BucketGaps {
             && bucket.lastMarker <= life.span.upperBound
     }
 
-    /// Whether a warning is needed because counting stops early and leaves out the time span `lag`.
+    /// Whether a warning is needed because the count stops before the time span `lag`.
     ///
-    /// - Parameter lag: The time span at the end for which only some of the buckets have samples.
+    /// - Parameter lag: The time span at the end of the histogram's samples in which only some of its buckets have
+    ///   samples.
     func isUnusualCutoff(_ lag: ClosedRange<Int64>) -> Bool {
         let range = times.slots.range
         guard lag.length > 0, lag.lowerBound < range.upperBound, lag.upperBound > range.lowerBound
@@ -75,8 +76,8 @@ struct BucketGaps {
     /// Whether `span` begins later or ends earlier than `other`, by more than a tolerance.
     ///
     /// The tolerance is normally one and a half scrape intervals. It is ``CounterReading/longestPause`` in two cases:
-    /// for the start, if `span` begins before the counted range; and for the end, if the last samples of `other` may
-    /// still be in transit.
+    /// - At the start, if `span` begins before the counted range.
+    /// - At the end, if the last samples of `other` may still be in transit.
     private func isShorter(_ span: ClosedRange<Int64>, than other: ClosedRange<Int64>) -> Bool {
         let (range, pause) = (times.slots.range, CounterReading.longestPause)
         let scrape = life.interval.map { $0 * 3 / 2 } ?? pause

@@ -14,7 +14,7 @@ struct CounterReading {
         /// The index in ``histograms``; −1 for a float.
         let histogram: Int32
         let replica: UInt16
-        /// Whether a summary has omitted the samples before this one.
+        /// Whether a block summary has omitted the samples directly before this point.
         var followsOmitted: Bool
         /// Whether a staleness marker precedes the point, and no other HA replica has a sample within the scrape
         /// interval before the point.
@@ -149,7 +149,9 @@ struct CounterReading {
         return count > 0 ? shortest : nil
     }
 
-    /// Marks the points that lie among another replica's omitted samples, so that the omission is not taken for a gap.
+    /// Marks the points that lie among the samples that a block summary omitted from another HA replica.
+    ///
+    /// Otherwise the omitted samples would be mistaken for a gap in the merged series.
     private mutating func extendOmittedRuns(replicaCount: Int) {
         isInOmittedRun.removeAll(keepingCapacity: true)
         isInOmittedRun.append(contentsOf: repeatElement(false, count: replicaCount))

@@ -10,8 +10,8 @@ struct CountingTimes: Sendable {
     let cells: Slots
     /// The time range of the samples to read.
     ///
-    /// It begins before the slots, to show which series are new. It ends after them, to find other proxies that report
-    /// the same requests.
+    /// The range begins before the slots, because the earlier samples show which series are new. It ends after the
+    /// slots, because other proxies may report the same requests in later samples.
     let samples: TimeRange
     private let now: Int64
     /// The series that look new but existed, or may have existed, before the counted range, keyed by their labels.
@@ -29,7 +29,8 @@ struct CountingTimes: Sendable {
     static let longestLookback = 32 * Slots.day
     /// For how many milliseconds after its timestamp a sample can affect the recorded counts.
     ///
-    /// This is longer than ``longestLookback``, because targets may return from a common outage up to a day apart.
+    /// This is longer than ``longestLookback``, because after an outage that affects several targets, one target may be
+    /// scraped again up to a day later than another.
     static let longestEffect = longestLookback + Births.longestGap + 2 * Slots.hour
 
     /// - Parameters:

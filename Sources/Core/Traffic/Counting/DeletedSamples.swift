@@ -21,7 +21,8 @@ package struct DeletedSamples: Sendable {
 
     /// Whether the deletion may have affected series that match any of the `wanted` selectors.
     ///
-    /// Returns false only if the equality matchers of each wanted selector rule out all deleted series.
+    /// The test is conservative. It returns false only if every wanted selector has an equality matcher that
+    /// contradicts the deletion's selector, for each selector of the deletion.
     package func mayConcern(
         _ wanted: [[LabelMatcher]],
         check: () throws -> Void

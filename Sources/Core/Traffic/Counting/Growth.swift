@@ -33,7 +33,8 @@ struct Growth {
     private var assumedResets: Set<Int64> = []
     /// The ends of the interruptions for which the samples do not show whether the counter was reset.
     private var unclearResets: [Int64] = []
-    /// Whether a reset remains unclear for some gap, because no other series shows that the target was scraped in it.
+    /// Whether the counter has a gap in which it may have been reset, and in which the target is not known to have been
+    /// scraped.
     private(set) var hasVanishedTarget = false
     private var hiddenResets: HiddenResets?
     /// For each time interval in `cells`, the fraction of the counter's events that is counted; nil if all events are
@@ -129,8 +130,8 @@ struct Growth {
     @inline(__always)
     func forEachSample(of reading: CounterReading, _ body: (Step) throws -> Void) rethrows -> Bool {
         var (previous, hasDip, resets) = (Point?.none, false, 0)
-        // If a counter falls and at once returns to its earlier high value, it was not reset. The cause is that several
-        // pods write to the same series.
+        // A counter that falls and at once returns to its earlier high value was not reset. This pattern appears if
+        // several pods write to the same series.
         var peak = (value: 0.0, until: Int64.min)
         for point in reading.points where point.time <= end {
             defer { previous = point }
@@ -169,7 +170,8 @@ struct Growth {
         return hasDip || resets >= max(10, reading.points.count / 3)
     }
 
-    /// Like ``forEachSample(of:_:)``, but applies `shares` and merges the steps of one slot and bucket layout.
+    /// Like ``forEachSample(of:_:)``, but applies `shares` and merges consecutive steps that have the same slot and the
+    /// same bucket layout.
     func forEachStep(
         of reading: CounterReading,
         in slots: Slots,

@@ -3,7 +3,8 @@ internal import MetricsModel
 /// Detects signs that the same requests are stored twice and so will be counted twice.
 struct InputCheck {
     private var firstSeen: [Labels: (labels: Labels, life: Lifetime)] = [:]
-    /// The edges for which the caller reports successful requests, each with the labels of the called workload.
+    /// The edges (pairs of caller and callee) on which the caller reports successful requests, each mapped to the
+    /// labels of the called workload.
     private var arrivals: [Labels: Labels] = [:]
     private var confirmedEdges: Set<Labels> = []
     private var calledByUnknown: Set<Labels> = []
@@ -52,7 +53,8 @@ struct InputCheck {
 
     /// Whether two series seem to be the same counter.
     ///
-    /// Their last runs must overlap, and their last values may differ by at most the increase of two scrapes.
+    /// Their last runs of samples must overlap, and their last values may differ by at most the counter's increase over
+    /// two scrape intervals.
     private static func areTwins(_ one: Lifetime, _ other: Lifetime) -> Bool {
         guard let interval = one.interval, let run = one.runs.last,
             other.runs.last?.overlaps(run) == true

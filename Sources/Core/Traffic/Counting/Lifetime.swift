@@ -128,8 +128,8 @@ struct Lifetime {
     ) throws {
         let points = reading.points
         try memory.charge(Self.size.run * (deleted.spans.count + runs.count))
-        // Look for a short gap only at the end of a deleted span. Any samples inside the span were written again after
-        // the deletion.
+        // Look for a short gap only at the end of each deleted span. Samples inside the span do not end the gap,
+        // because they were written again after the deletion.
         for end in deleted.spans.lazy.map(\.upperBound) {
             let next = points.partitioningIndex(where: { $0.time > end })
             if next == 0 {

@@ -106,8 +106,9 @@ struct NewSeries: Sendable {
         for (labels, start) in starts {
             let last = lastSamples[labels]
             guard let end = unreadEnds?[labels], end > last?.time ?? .min else { continue }
-            // If the series continues after removed samples, its first value does not count, because it includes the
-            // events of the removed time; see `Growth.afterDeletions`.
+            // The first value after removed samples does not count if the series had only been interrupted by the
+            // removal. That value includes the events of the time whose samples were removed; see
+            // `Growth.afterDeletions`.
             let continues =
                 last != nil || (1...CounterReading.longestPause).contains(start.time - end)
             let cause = last == nil ? TrafficCounts.partlyExpired : DeletedSamples.warning
@@ -184,7 +185,8 @@ struct NewSeries: Sendable {
 
     /// Returns `returns`, corrected for the counter resets that only other series of the same targets reveal.
     ///
-    /// Each gap is judged as if it lay inside the counted range.
+    /// ``HiddenResets`` decides whether each gap contains a reset, in the same way as for a gap inside the counted
+    /// range.
     private static func applyingHiddenResets(
         to returns: [Labels: Return],
         _ storage: any TrafficStorage,

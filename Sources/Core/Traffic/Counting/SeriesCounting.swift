@@ -126,7 +126,8 @@ struct SeriesCounting {
     private mutating func note(_ entry: Entry, _ growth: Growth, _ survey: SeriesSurvey) {
         let (life, births, range) = (entry.life, survey.births, TimeRange(after: times.slots.range))
         for run in life.runs { counts.sampled.add(run) }
-        // Ignore the sample interval of deltas, because their senders omit the intervals without events.
+        // The distance between the samples of a series of deltas is not its scrape interval, because the sender omits
+        // the intervals without events.
         if growth.form != .delta { counts.interval = max(counts.interval, life.interval ?? 0) }
         if let doubt = entry.report.doubt { counts.addDoubt(ByteString(doubt)) }
         func isOnlyReporter(before time: Int64) -> Bool {
@@ -241,7 +242,8 @@ struct SeriesCounting {
                 guard let first = reading.points.first?.time, let last = reading.points.last?.time
                 else { continue }
                 if gaps.isLongerThanTotal(first...last) { noteMissingBuckets(of: entry) }
-                // Skip a bucket that is missing at some times: it would shift requests to the next bucket.
+                // Skip a bucket that has no samples at some times. At those times, its requests would be counted in the
+                // next higher bucket.
                 guard !gaps.isShorterThanTotal(first...last), !gaps.hasEnded(reading),
                     try !gaps.hasGap(reading)
                 else {

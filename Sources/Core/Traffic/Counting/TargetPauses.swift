@@ -10,7 +10,7 @@ struct TargetPauses {
     /// A pause of at most this many milliseconds needs no warning.
     private static let tolerated = 5 * Slots.minute
 
-    /// For each target, the times in which one of its series misses no scrape.
+    /// For each target, the times in which at least one of its series has a sample at every scrape.
     private var scraped: [Labels: Coverage] = [:]
     /// For each target, the times in which one of its series misses a scrape.
     private var missed: [Labels: Coverage] = [:]
@@ -44,7 +44,8 @@ struct TargetPauses {
     ) -> [ClosedRange<Int64>] {
         guard let missed = missed[target], let scraped = scraped[target] else { return [] }
         let tolerated = max(Self.tolerated, interval + CountingTimes.usualDelay(interval: interval))
-        // A proxy that expires all its series leaves a pause too, but then `up` shows successful scrapes.
+        // A pause also occurs if a proxy expires all its series. Such a pause is ignored if the target's `up` series
+        // shows successful scrapes during it.
         let scrapes = times.scrapes[target] ?? []
         return missed.spans.flatMap(scraped.gaps).filter { gap in
             let next = scrapes.partitioningIndex(where: { $0 > gap.lowerBound })

@@ -15,7 +15,8 @@ struct TrafficCounter: Sendable {
     /// working while the store is unavailable.
     private static let alert = (window: 5 * Slots.minute, lookback: 3 * Slots.minute)
 
-    /// Rejects ranges whose timestamps could overflow, or that have so many days that even an empty count is slow.
+    /// Rejects a range if its timestamps could overflow, or if it is so long that counting would be slow even without
+    /// samples.
     static func check(_ range: ClosedRange<Int64>) throws {
         guard range.lowerBound > -(1 << 50), range.upperBound < 1 << 50,
             (1...3700 * Slots.day).contains(range.length)

@@ -5,10 +5,10 @@ extension TrafficCounts {
     /// If a part of the range needs less memory than this many bytes, the next part covers more days.
     private static let smallPartSize = 24 << 20
 
-    /// Counts a span a few days at a time, so that the samples of only one part are in memory.
+    /// Counts a span in parts of a few days, so that the samples of only one part are in memory at a time.
     ///
-    /// - Parameter sources: The selectors of the counted series. If given, a time is skipped if no matching series has
-    ///   a sample in the `lookback` milliseconds before it.
+    /// - Parameter sources: The selectors of the counted series. If they are given, the count skips ahead over times in
+    ///   which no matching series has samples, not even in the preceding `lookback` milliseconds.
     mutating func addInParts(
         _ span: ClosedRange<Int64>,
         from storage: any TrafficStorage,

@@ -6,8 +6,8 @@ extension TrafficCounts {
 
     /// Adds warnings for the times in which deletions or retention may have removed some series of `sources`.
     ///
-    /// The remaining series would give a wrong ratio for these times. The warnings depend on the selectors alone,
-    /// because a series that was removed entirely leaves no trace.
+    /// At those times, an error ratio computed from the remaining series would be wrong. The warnings are derived from
+    /// the selectors, not from the stored series, because a series that was removed entirely leaves no trace.
     ///
     /// - Parameter lookback: See ``Recording/lookback``.
     mutating func noteRemovals(
@@ -24,8 +24,8 @@ extension TrafficCounts {
                 let end = min(range.end, read.upperBound) - 1 + effect
                 addDoubt(DeletedSamples.warning, in: (start...end).clamped(to: span))
             }
-            // Warn only if some samples precede the retention cutoff. If none do, all series have expired together, and
-            // the coverage of the counts already shows which times are missing.
+            // Warn only if some samples from before the retention cutoff still exist. Otherwise all series have expired
+            // together, and the coverage of the counts already shows which times are missing.
             let cutoff = removals.cutoffs.reduce(removals.formerlyKeptFrom, max)
             guard cutoff > read.lowerBound + 1 else { return }
             let expired = read.lowerBound...min(cutoff - 1, read.upperBound)

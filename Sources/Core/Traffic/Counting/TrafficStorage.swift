@@ -8,10 +8,10 @@ package protocol TrafficStorage: Sendable {
     var now: Int64 { get }
     /// Whether the request sees all series of exactly one tenant.
     ///
-    /// Only such a request may use recordings, because they are sums over all series of the tenant.
+    /// Only such a request may use recordings, because a recording is a sum over all series of the tenant.
     var isWholeTenant: Bool { get }
 
-    /// Whether the request will have a warning that samples of a range are lost or were not read.
+    /// Whether the response will carry a warning that samples in `range` are lost or were not read.
     func mayLackSamples(in range: TimeRange) async -> Bool
 
     /// The warning that samples of a range are or may be lost; nil if there is none.

@@ -28,8 +28,8 @@ struct UnreadHistory {
         )
         var ends = lookups.compactMapValues { older.contains($0) ? lookbackStart : nil }
         for (end, series) in try await seriesByLastRemoval(starts, lookups: lookups) {
-            // Extend the search for the target to an hour after the deletion, expiry or loss, because all earlier
-            // samples of the target may have been removed.
+            // Look for samples of the targets until an hour after the deletion, expiry or loss, because that event may
+            // have removed all their earlier samples.
             let targets = try await targets(of: series, in: Self.history(until: end + Slots.hour))
             for labels in series where targets.contains(labels.keeping(Instrument.targetLabels)) {
                 ends[labels] = max(end, lookbackStart)
@@ -63,9 +63,9 @@ struct UnreadHistory {
                 let ((labels, start), deletedTimes) = entry
                 let deleted = deletedTimes.spans.filter { $0.lowerBound < start.time }
                     .map { min($0.upperBound, last) }
-                // Ignore a retention cutoff if the series appears long after the cutoff and with a low value, as a new
-                // counter of failures usually does. Allow an extra minute, because the cutoff advances with the clock
-                // and may have passed the series' first sample after that sample was read.
+                // Ignore a retention cutoff if the series appears long after the cutoff and has a low first value. That
+                // is typical of a new counter of failures. The cutoff may be up to a minute later than the series'
+                // first sample, because it advances with the clock and may have moved since that sample was read.
                 let expired = cutoffs.filter {
                     lookups[labels] != nil && !start.hasNewTarget && $0 <= start.time + Slots.minute
                         && (start.isBurst || start.time - $0 <= CounterReading.longestPause)

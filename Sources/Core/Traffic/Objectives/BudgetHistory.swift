@@ -33,7 +33,8 @@ struct BudgetHistory {
                 : $0.lowerBound - span.length...$0.lowerBound
         }.prefix(Self.earlierCount + 1).dropFirst().map(\.self)
         let slots = Self.slots(of: span)
-        // A rolling window that ends within this period also includes events of the previous period.
+        // At each time in this period, the rolling window reaches back into the previous period. Count that period in
+        // the same slots, shifted back by one period.
         let edges =
             earlier.map(\.lowerBound)
             + (isMonthly ? [span.lowerBound] : slots.edges.map { $0 - span.length })

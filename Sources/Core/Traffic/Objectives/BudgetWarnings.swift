@@ -70,7 +70,8 @@ struct BudgetWarnings {
                 "This budget may consist only of a default value, which lacks the labels of the other results. Aggregate the results into one series before adding the default."
             )
         }
-        // Tolerate 0.1 %, because counters that are scraped at different times differ at the ends of the period.
+        // Allow a difference of 0.1 %. Counters that are scraped at different times do not cover exactly the same
+        // events at the start and the end of the period.
         if events.bad > 1.001 * events.all || events.bad < -0.001 * events.all {
             texts.append(
                 "There are more \(events.bad > 0 ? "bad" : "good") events than events in total, so the two do not fit together."
@@ -85,8 +86,8 @@ struct BudgetWarnings {
 
     /// The amount by which good events exceed total events, summed over the slots with a clear excess.
     ///
-    /// It is nil if there is no such slot. The counts are not corrected, because the total for these events may simply
-    /// have been scraped in another slot.
+    /// The result is nil if there is no such slot. The excess causes only a warning, not a correction, because the
+    /// total that includes these events may simply have been scraped in another slot.
     private func excessOfGoodEvents(in budget: Labels) -> Double? {
         let excess = (0..<counts.slots.count).reduce(0.0) { sum, slot in
             let events = counts.events(of: budget, in: counts.slots[slot])
@@ -128,7 +129,7 @@ struct BudgetWarnings {
 
     /// Returns a warning if one selector of the queries has no samples, although other selectors have samples.
     ///
-    /// - Parameter kind: `good` or `bad`, whichever kind of events does not occur in the period.
+    /// - Parameter kind: The kind of events, `good` or `bad`, of which the period has none.
     private static func emptySelectors(
         of queries: QueryIndicator,
         lacking kind: String,
@@ -154,7 +155,8 @@ struct BudgetWarnings {
 
     /// Returns a warning if the selector of bad or good events names a metric, label or job that does not exist.
     ///
-    /// The series of bad events may not exist before the first bad event, but its metric and label names usually do.
+    /// A series of bad events may not exist until the first bad event occurs. But its metric name and its label names
+    /// usually exist in other series, so a missing name suggests a misspelling.
     private static func misspellings(
         in counters: CounterIndicator,
         _ span: ClosedRange<Int64>,

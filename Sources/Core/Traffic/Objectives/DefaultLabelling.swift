@@ -1,11 +1,11 @@
 internal import MetricsModel
 internal import PromQL
 
-/// Rewrites `(a or vector(0)) / b` so that the default `vector(0)` has the labels of `b`.
+/// Rewrites `(a or vector(0)) / b` so that the default value `vector(0)` has the labels of `b`.
 ///
-/// Without these labels, vector matching would drop the default.
+/// Without these labels, the default would match no series of `b`, and the division would drop it.
 ///
-/// Divisors stay as they are, because their defaults only guard against a division by zero.
+/// A default in a divisor is not rewritten, because it only guards against a division by zero.
 struct DefaultLabelling {
     /// The number of bytes of operands that may still be copied.
     private var allowance: Int
@@ -27,7 +27,8 @@ struct DefaultLabelling {
             return try expression.mapOperands { try rewrite($0) }
         }
         var (node, right) = (original, original.right)
-        // Strip `> 0` before copying the divisor into the dividend, where it would be mistaken for a filter.
+        // The divisor is copied into the dividend to provide the labels. Remove its `> 0` from the copy, because in the
+        // dividend that comparison would be mistaken for a filter.
         if node.operation == .divide, case .binary(let filter) = right.withoutParentheses,
             filter.dropsZeros
         {

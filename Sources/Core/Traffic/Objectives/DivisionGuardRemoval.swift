@@ -1,18 +1,20 @@
 internal import MetricsModel
 internal import PromQL
 
-/// Removes the guard against a division by zero from each share of good events in an error ratio.
+/// Removes the guards against a division by zero from those divisions in an error ratio that compute a share of good
+/// events.
 ///
-/// With the guard, an idle service has 0 % good events, which counts as an outage. A default value for missing series
-/// is not removed, because it expresses that a missing target is down.
+/// A guard is a construct such as `clamp_min(total, 1)`. With a guard, an idle service has 0 % good events, which
+/// counts as an outage. A default value for missing series is not removed, because it expresses that a missing target
+/// is down.
 struct DivisionGuardRemoval {
     /// Whether a higher value of the current subexpression lowers the error ratio.
     private var isGood = false
     /// Whether the current subexpression must drop idle series, because their NaN would spoil an aggregation or
     /// comparison.
     ///
-    /// If false, an idle series yields NaN. A NaN result is not counted, just like a dropped series. Unlike a dropped
-    /// series, it prevents an enclosing default value from being used.
+    /// If false, an idle series yields NaN. Neither a NaN result nor a dropped series is counted. The difference is
+    /// that an enclosing default value replaces a dropped series, but does not replace a NaN.
     private var dropsIdleSeries = false
 
     func apply(to expression: Expression) throws -> Expression {

@@ -7,7 +7,8 @@ enum EventKind: String {
     case bad
     /// Events that count as bad unless they are also counted as ``good``.
     ///
-    /// Tested and good events are counted separately, because they may be scraped at different times.
+    /// The bad events are the tested events minus the good events. The two kinds are stored separately, because they
+    /// may be scraped at different times.
     case tested
     case good
     /// Events that may be good or bad; they are not counted as bad.

@@ -10,7 +10,8 @@ extension Expression {
         }
     }
 
-    /// Whether the expression uses a function that can give a value other than 0 without any series.
+    /// Whether the expression calls a function that can return a nonzero value when no series exists, such as `absent`
+    /// or `vector(1)`.
     var hasNonzeroDefault: Bool {
         calls([.absent, .absentOverTime])
             || contains {
@@ -41,9 +42,10 @@ extension Expression {
         }
     }
 
-    /// The expression without an outer `or vector(…)`, `or 0 * x + 1`, `+ (x == bool 0)`, `clamp_min` or added constant.
+    /// The expression without its outer guard against a division by zero.
     ///
-    /// Around a rate, these guards avoid a division by zero, but they would invent events.
+    /// A guard is `or vector(…)`, `or 0 * x + 1`, `+ (x == bool 0)`, `clamp_min` or an added constant. If a guard
+    /// around a rate were kept, its value would be counted as events that never happened.
     var withoutDivisionGuard: Expression {
         switch self {
         case .parenthesized(let inner): return inner.expression.withoutDivisionGuard

@@ -11,8 +11,8 @@ extension Expression {
     /// - Throws: ``TrafficError`` if it is not clear what an empty result means.
     func asErrorRatio() throws -> Expression {
         let matched = try DefaultLabelling.apply(to: try DivisionGuardRemoval().apply(to: self))
-        // Search for filters before the `absent` operands of an `or` get their defaults. Otherwise those defaults would
-        // be mistaken for defaults of the other operands.
+        // Search for filters in a version of the query in which the `absent` operands of an `or` have no default value
+        // yet. Otherwise the search would mistake those defaults for defaults of the other operands.
         if let filter = RatioFilterSearch().filters(in: try matched.completed(inUnions: false))
             .first
         {

@@ -36,7 +36,8 @@ extension Expression {
         case .aggregation(let node) where node.operation == .sum: break
         case .call(let node) where node.function == .clampMin: break
         case .binary(var node) where node.operation == .or:
-            // In `(total - old) or (total - new)`, the left side must stay empty for the fallback to apply.
+            // Rewrite the left side only if the right side reads no other selectors. In `(total - old) or (total -
+            // new)`, the left side must stay empty when `old` is missing, so that the right side is used.
             if Set(node.right.selectors).isSubset(of: node.left.selectors) {
                 node.left = node.left.withZeroTerms
             }
@@ -44,7 +45,8 @@ extension Expression {
             return .binary(node)
         case .binary(let node) where node.dropsZeros: break
         case .binary(var node) where node.operation == .add || node.operation == .subtract:
-            // Skip differences with an offset, because `a - a offset 5m` would count the whole counter after a gap.
+            // Leave a difference unchanged if it has an offset. After a gap, `a - a offset 5m` lacks its right term,
+            // and replacing that term with 0 would count the counter's whole value as new events.
             guard var matching = node.matching, matching.cardinality == .oneToOne,
                 !matching.hasFill,
                 node.operation == .add || !hasOffset

@@ -96,8 +96,8 @@ package struct Indicator: Sendable {
     /// - Parameter total: The query for all events; nil if `part` gives the share of bad events.
     package init(total: Expression?, part: Expression, isGood: Bool) throws {
         var (total, part) = (total, total == nil ? try part.asErrorRatio() : part)
-        // Remove the guards against a division by zero. But if the query for bad events has a default value too, the
-        // defaults are not guards: they say that missing samples count as bad.
+        // Remove the guards against a division by zero, such as `or vector(1)`. Keep them if the query for bad events
+        // has a nonzero default value too: the two defaults then mean that times without samples count as bad.
         if total?.calls(QueryIndicator.counterFunctions) == true, isGood || !part.hasNonzeroDefault
         {
             (total, part) = (total?.withoutDivisionGuard, isGood ? part.withoutDivisionGuard : part)

@@ -2,8 +2,8 @@ internal import MetricsModel
 
 /// Cached counts of older events, which the evaluations of an objective reuse for up to an hour.
 ///
-/// The cache uses short slots only around the times at which a window can start during that hour, so its size does not
-/// depend on the length of the period.
+/// The cache divides time into short slots only where a window can start during that hour. Its size therefore does not
+/// depend on the length of the objective's period.
 package final class ObjectivePast: Sendable, Equatable {
     /// The parameters that determine which counts are cached.
     struct Plan: Equatable {
@@ -32,7 +32,8 @@ package final class ObjectivePast: Sendable, Equatable {
     let plan: Plan
     /// Whether samples existed just after `plan.end` when the counts were cached.
     ///
-    /// If such samples appear later, a sender has caught up or old data was imported, and the counts are outdated.
+    /// If there were none and some appear later, a sender has caught up or old data was imported. The cached counts are
+    /// then outdated.
     let wasContinued: Bool
     let counts: EventCounts
 

@@ -57,7 +57,8 @@ package struct ObjectiveReport: Sendable {
             try storage.memory.charge(budgets.count * (4096 + 2 * objective.description.utf8.count))
             return budgets.map(head.appending)
         } catch {
-            // If the request has timed out, fail it as a whole instead of returning an error row.
+            // This call throws if the request has timed out, so that the whole request fails instead of returning an
+            // error row.
             try await storage.compute { try $0() }
             return [head.appending(["error": "\(error)"])]
         }
@@ -96,7 +97,8 @@ package struct ObjectiveReport: Sendable {
         guard whole.lowerBound < time else { throw TrafficError("the month has not begun") }
         let span = whole.lowerBound...min(whole.upperBound, time)
         let lastHour = (span.upperBound - Slots.hour...span.upperBound).clamped(to: span)
-        // Use short slots for the history, and to detect an excess of good events, which one long slot would hide.
+        // Use short slots if the report includes the history, or if good events could exceed the total. A single long
+        // slot would hide such an excess.
         let edges =
             detailed == nil && !objective.indicator.hasSeparateGoodEvents
             ? [span.lowerBound, span.upperBound] : BudgetHistory.slots(of: span).edges

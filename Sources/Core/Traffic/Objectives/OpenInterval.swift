@@ -9,12 +9,13 @@ struct OpenInterval {
     static let warning: ByteString =
         "The last five-minute interval is incomplete, so its events are estimated. They may count twice, or only in part."
 
-    /// Evaluates the queries over ``span`` alone; returns nil if their results must be estimated from the last five
-    /// minutes.
+    /// Evaluates the queries over ``span`` alone.
     ///
     /// A range shorter than five minutes is valid only for queries that add up events. To test this, the last five
     /// minutes are split at the start of ``span``. The results for the two parts must add up to the result for the
     /// whole, which is not true of a mean or a maximum.
+    ///
+    /// - Returns: nil if a query fails this test. The results must then be estimated from the last five minutes.
     func results(
         of queries: [Expression],
         from storage: any TrafficStorage,

@@ -4,8 +4,9 @@ internal import PromQL
 extension QueryIndicator {
     /// Returns the times in `slots` in which a series that the queries read has stalled.
     ///
-    /// A series has stalled if it stops without a staleness marker while its target is still running. A query may count
-    /// every sample as an event, so each series is treated as a counter that grows by one with each sample.
+    /// A series has stalled if it stops without a staleness marker while its target is still running. ``StalledSeries``
+    /// finds only counters that were still increasing. Because a query may count every sample as an event, each series
+    /// is treated as a counter that grows by one with each sample.
     func timesOfStalledSeries(
         in slots: Slots,
         _ storage: any TrafficStorage,

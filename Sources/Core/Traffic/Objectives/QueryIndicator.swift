@@ -183,7 +183,8 @@ struct QueryIndicator: Sendable {
     ) async throws -> [[Labels: Double]]? {
         let end = slots.range.upperBound
         let start = (end - origin).roundedDown(to: Recording.interval) + origin
-        // Neither a share nor a rate adds up over time, and `increase` needs two samples in its range.
+        // Skip error ratios and rates, because their results for parts of an interval do not add up. Skip `increase`
+        // too, because it needs two samples in its range.
         guard start < end, total != nil,
             !queries.contains(where: { $0.calls(Self.counterFunctions) })
         else { return nil }
@@ -213,7 +214,8 @@ struct QueryIndicator: Sendable {
     /// If the slots end inside an interval, the query for that last interval is evaluated at the end of the slots. Its
     /// results are appended as separate series, and count in proportion to the elapsed part of the interval.
     ///
-    /// - Parameter open: The exact results for the elapsed part; this function scales them to a whole interval.
+    /// - Parameter open: The exact results for the elapsed part of the last interval, if they are known. This function
+    ///   scales them up to a whole interval.
     private func evaluate(
         _ query: Expression,
         in slots: Slots,

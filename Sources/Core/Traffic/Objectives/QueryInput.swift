@@ -4,7 +4,9 @@ internal import PromQL
 /// The stored samples that one selector of an indicator's query reads.
 struct QueryInput: Sendable, Hashable {
     let sources: [[LabelMatcher]]
-    /// Whether the selector names a ``TrafficMetric``; the code that counts such a metric adds its own warnings.
+    /// Whether the selector names a ``TrafficMetric``, which is computed for each query instead of being stored.
+    ///
+    /// The code that computes such a metric adds its own warnings.
     let isCounted: Bool
     /// How many milliseconds before the evaluation time the selector's range ends.
     private(set) var offset: Int64 = 0

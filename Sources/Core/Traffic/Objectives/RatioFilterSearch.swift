@@ -3,9 +3,10 @@ internal import PromQL
 
 /// Finds the filters that can leave an error ratio without a result although its series exist.
 ///
-/// Divisors and the right sides of `and` and `unless` are not searched, because they exclude times on purpose.
+/// Divisors and the right sides of `and` and `unless` are not searched, because a filter in those places is meant to
+/// exclude times from the count.
 struct RatioFilterSearch {
-    /// Whether the current subexpression gives shares, as opposed to amounts from which a share is computed.
+    /// Whether the current subexpression returns ratios, rather than amounts from which a ratio is computed.
     private var isShare = true
     /// Whether the series of the current subexpression are summed or counted, so that their absence should mean 0.
     private var isSummed = false

@@ -4,8 +4,8 @@ internal import PromQL
 /// Collects the results that queries return for intervals without samples.
 ///
 /// These results come from `absent` or from a default value. An interval without samples is counted only if it has bad
-/// events. Outages therefore count, but other times without samples do not lower the error ratio. The time before the
-/// first sample is not an outage.
+/// events. Outages therefore count, but other intervals without samples add no good events, which would lower the error
+/// ratio. The time before the first sample is not an outage.
 struct SampleGaps {
     /// The ends of the intervals in which any selector has samples.
     private let sampled: Set<Int64>

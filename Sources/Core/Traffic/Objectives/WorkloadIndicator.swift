@@ -70,9 +70,11 @@ struct WorkloadIndicator: Sendable {
         return events
     }
 
-    /// Selects the requests without a destination workload that went to `hosts` or to the service named like `party`.
+    /// Selects the requests that have no destination workload and were addressed to one of `hosts` or to the service
+    /// with the same name as `party`.
     ///
-    /// Istio reports requests that find no pod in this way. Without them, a total outage would cost no budget.
+    /// Istio reports a request without a destination workload if no pod is available to answer it. If these requests
+    /// were not counted, a total outage would use none of the error budget.
     private func unrouted(to hosts: [String]) throws -> TrafficSelection? {
         guard kind.isOfIstio, latency == nil, !isCaller else { return nil }
         let literal = LabelMatcher.literalPattern

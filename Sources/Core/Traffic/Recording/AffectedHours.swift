@@ -5,8 +5,9 @@ internal import MetricsModel
 /// The events of a gap in a series are recorded in the hour of the first sample after the gap, so new samples within
 /// the gap affect that later hour.
 ///
-/// A round handles these later hours first, and then the hours whose own samples have changed. The changed hours thus
-/// stay marked as unchecked until all work is done, and a restart in between loses nothing.
+/// A round handles these later hours first, and only then the hours whose own samples have changed. The hours with
+/// changed samples thus stay marked as unchecked until all work is done. If the process restarts in between, the next
+/// round finds them again.
 struct AffectedHours: Sendable {
     /// The hours whose recorded counts must be corrected, because samples were added before them.
     var toCorrect: ClosedRange<Int64> = 0...0
@@ -36,7 +37,7 @@ struct AffectedHours: Sendable {
 
     /// Sets ``toCompare`` to the next hours to compare; returns false if none are left.
     ///
-    /// The hours end when all series that have samples in `span` have reappeared after `start`.
+    /// The comparison continues until every series that has samples in `span` has had another sample after `start`.
     ///
     /// - Parameter start: The end of the hours that the round compares in any case.
     mutating func findComparisons(

@@ -13,11 +13,11 @@ package struct Recording: Sendable {
     var hasBuckets = false
     /// How far back the first ``RecordingRound`` records, in milliseconds.
     var reach = Int64.max
-    /// The length of time before an hour from which samples are also read to count that hour.
+    /// How far before an hour the samples are read from which that hour is counted.
     ///
     /// A query with `offset` needs such a lookback, for example. The value is in milliseconds, and is a whole number of
-    /// hours. The earlier samples count as samples of the hour, so the hour is recorded even if it has no samples of
-    /// its own.
+    /// hours. The samples in the lookback are treated as samples of the hour, so the hour is recorded even if it has no
+    /// samples of its own.
     var lookback: Int64 = 0
     /// Counts the events from the raw series of ``sources``, without using any recording.
     let countSent: @Sendable (Slots, any TrafficStorage) async throws -> TrafficCounts

@@ -85,7 +85,8 @@ struct RecordingChange {
     }
 
     private func isNew(_ flow: FlowCounts, in hour: SourceHour) -> Bool {
-        // In a protected hour, a gap may be due to removed samples, so it must not be added as an outage.
+        // A protected hour may lack samples because they were removed. Events from intervals without samples are
+        // therefore never added to such an hour, because they would be recorded as an outage.
         EventKind(of: flow)?.isInGap != true
             && subjects[Self.subject(of: flow)]?.length(within: hour.span) ?? 0 == 0
     }

@@ -1,10 +1,13 @@
 internal import MetricsModel
 
-/// Finds out during a read whether the recorder still has to correct the hours that are read.
+/// Checks, while a recording is read, whether the hours being read are outdated and still have to be corrected by the
+/// recorder.
 struct RecordingCheck {
     let reader: RecordingReader
 
-    /// The maximum number of unchecked days whose sample counts are compared; with more, the check assumes a change.
+    /// The maximum number of unchecked days whose sample counts are compared.
+    ///
+    /// If there are more unchecked days, the check assumes that their samples have changed.
     private static let maximumDays = 10
     /// The number of compared samples after which the check skips the remaining days and assumes that they have
     /// changed.

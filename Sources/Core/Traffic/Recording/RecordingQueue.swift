@@ -28,7 +28,7 @@ package struct RecordingQueue: Sendable {
     /// The time that separates old from recent samples; a new block triggers a round only if it starts before this
     /// time.
     ///
-    /// Later samples need no round, because readers count them from the raw series anyway.
+    /// Recent samples need no extra round, because readers count them from the raw series anyway.
     package static func oldTime(at now: Int64) -> Int64 { now - Slots.day }
 
     package func needsUpdate(for wanted: [Recording], at now: Int64) -> Bool {
@@ -64,7 +64,8 @@ package struct RecordingQueue: Sendable {
 
     package mutating func putBack(_ round: RecordingRound, hasFailed: Bool, at now: Int64) {
         var round = round
-        // Drop a failed round once another hour is due: the new round also sees the blocks stored meanwhile.
+        // Drop a failed round once the next hour is due. A new round then replaces it, and also sees the blocks that
+        // were stored in the meantime.
         if hasFailed, causes[ByteString(round.recording.id)]?.dueHour != cause.dueHour { return }
         if hasFailed { round.shortenStep() }
         if !round.isDone { rounds.append((round, hasFailed ? now + Self.retryPause : now)) }

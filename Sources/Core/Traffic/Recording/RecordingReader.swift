@@ -76,13 +76,14 @@ struct RecordingReader: Sendable {
         return removals
     }
 
-    /// The earliest time for which recorded samples can be written and would not have expired.
+    /// The earliest time at which a recorded sample would be neither refused on writing nor removed by retention.
     ///
     /// The result is rounded up to a multiple of `step`. If the exact time is before `span`, any earlier time may be
     /// returned instead.
     func earliestTime(inStepsOf step: Int64, near span: ClosedRange<Int64>) async throws -> Int64 {
         let keptFrom = try await ownRemovals(in: span).keptFrom
-        // Distributors refuse samples before the year 2000, although an import can bring some.
+        // Distributors refuse samples from before the year 2000, so those times cannot be recorded, even if an import
+        // has stored source samples for them.
         return (max(CalendarDate.year2000, keptFrom) + step - 1).roundedDown(to: step)
     }
 
@@ -123,8 +124,8 @@ struct RecordingReader: Sendable {
 
     /// Whether the raw series still have all their samples in the hour that ends at `end`.
     ///
-    /// That is so if they begin before that hour, or at the same time as the recording. Otherwise retention has removed
-    /// their earlier samples.
+    /// They do if their samples begin before that hour, or at the same time as the recording. Otherwise retention has
+    /// removed their earlier samples.
     private func isSentInFull(hourUntil end: Int64) async throws -> Bool {
         let (start, sources) = (end - 2 * Slots.hour, recording.sources)
         guard try await storage.hasSamples(sources, in: start...end) else { return false }

@@ -2,9 +2,9 @@ internal import MetricsModel
 
 /// Brings a ``Recording`` up to date, a few hours at a time.
 ///
-/// A round looks at the hours that have ended since the last round, and at the ``UncheckedDays``. It records each hour
-/// whose sources have more samples than when it was last recorded. Late and imported samples therefore correct a
-/// recording, while samples that expire do not change it.
+/// A round looks at the hours that have ended since the last round, and at the ``UncheckedDays``. It records an hour if
+/// the source series have more samples in it than when the hour was last recorded. Late and imported samples therefore
+/// correct a recording, while samples that expire do not change it.
 package struct RecordingRound: Sendable {
     package let recording: Recording
     package private(set) var isDone = false
@@ -25,8 +25,8 @@ package struct RecordingRound: Sendable {
 
     /// `stepLength` grows while a step covers fewer source samples than this.
     private static let smallStep = 1e6
-    /// The maximum expected delay, in milliseconds, from the time at which a block counts as stored until it is
-    /// visible.
+    /// The maximum expected delay, in milliseconds, between the time at which a block is listed as stored and the time
+    /// at which readers can see it.
     private static let commitTime = 5 * Slots.minute
     /// The minimum time in milliseconds for which every round looks back for changed days.
     private static let recentTime = 2 * Slots.day
@@ -146,8 +146,8 @@ package struct RecordingRound: Sendable {
         guard removals.concern(day) else {
             return try await affected.findCorrections(after: day, within: bounds, reader)
         }
-        // Skip the day if retention has left less than an hour of its samples. That is the case if the recording
-        // expires together with its sources.
+        // Skip the day if retention has left less than an hour of its samples. Such a day occurs if the recording
+        // expires together with its source series.
         guard removals.keptFrom <= day.upperBound - Slots.hour else { return false }
         return try await affected.findComparisons(
             after: day,
@@ -213,8 +213,8 @@ package struct RecordingRound: Sendable {
         if oldBlockAt > last - Self.commitTime || last / Slots.day != now / Slots.day {
             return true
         }
-        // The samples that mark old days as checked have recent timestamps, so a deletion of a recent time range can
-        // remove them.
+        // Check the old days again if a recent time range was deleted. The samples that mark old days as checked have
+        // recent timestamps, so that deletion may have removed them.
         return try await !reader.storage.removals(
             of: [recording.selector(Recording.daysName)],
             in: TimeRange(after: last - Self.recentTime...now)
@@ -252,7 +252,8 @@ package struct RecordingRound: Sendable {
                 hour.mark > 0
                 && (hour.hasLostSamples || previous.hasLostSamples
                     || removals.concern(hour.span, hasAllSeries: hour.series == hour.recordedSeries))
-            // Expired samples alone need no warning, because recordings are meant to outlive them.
+            // An hour needs no warning if its samples have merely expired, because recordings are meant to outlive
+            // their source samples.
             let lossStart = (hour.hasLostSamples ? hour : previous).span.lowerBound
             hour.needsWarning =
                 (hour.isProtected || previous.hasLostSamples)

@@ -10,8 +10,8 @@ package struct Removals: Sendable {
     package var keptFrom = Int64.min
     /// The time before which a former retention policy has removed whole blocks.
     ///
-    /// Unlike ``cutoffs``, this time only causes a warning and does not protect recorded hours from correction. If
-    /// samples from before it are imported, the recordings are therefore still corrected as the import proceeds.
+    /// Unlike ``cutoffs``, this time only causes a warning, and does not prevent the correction of recorded hours. An
+    /// import of samples from before this time therefore still corrects the recordings as it proceeds.
     package var formerlyKeptFrom = Int64.min
     /// A hash of the retention policy, which changes whenever the policy does.
     package var retentionDigest: Int64 = 0
@@ -26,8 +26,9 @@ package struct Removals: Sendable {
     /// The time before which a count may need samples that have expired.
     var expiredUntil: Int64 { (cutoffs.max() ?? .min) + lookback }
 
-    /// Whether the removals affect `span`: it may lack samples, or its first samples may include the events of removed
-    /// samples.
+    /// Whether the removals can affect the counts of `span`.
+    ///
+    /// They can if `span` may lack samples, or if its first samples may include the events of removed samples.
     ///
     /// - Parameter hasAllSeries: Whether all series of the span are known to be present. If so, retention affects the
     ///   span only if a cutoff is near it.

@@ -1,4 +1,5 @@
-/// Describes the series of an hour in one number, so that the recorder can tell later whether some are gone.
+/// Summarises the set of series of an hour in one number, so that the recorder can later detect that some of these
+/// series are gone.
 struct SeriesSummary: Sendable, Equatable {
     /// The highest of the series' hashes; it identifies one series, whose presence can be checked later.
     private(set) var highest = 0.0

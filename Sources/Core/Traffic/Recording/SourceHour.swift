@@ -18,7 +18,8 @@ struct SourceHour: Sendable {
     var isProtected = false
     /// Whether readers have to be told that the recording and the sources disagree.
     var needsWarning = false
-    /// Whether series begin in or just before this hour because their earlier samples have expired.
+    /// Whether a retention cutoff is so near this hour that series may seem to begin here only because their earlier
+    /// samples have expired.
     var isAtCutoff = false
 
     var span: ClosedRange<Int64> { end - Slots.hour...end }
@@ -30,8 +31,8 @@ struct SourceHour: Sendable {
 
     /// The value to write as the hour's new ``mark``.
     ///
-    /// Unless the hour is protected, the value is higher than the old mark. A higher mark invalidates the warnings of
-    /// earlier counts of the hour.
+    /// Unless the hour is protected, the value is higher than the old mark. A higher mark makes readers ignore the
+    /// warnings that were recorded with earlier counts of the hour.
     var nextMark: Double { isProtected ? mark : max(sampleCount, mark.nextUp) }
 
     /// Whether samples that were counted are certainly gone.

@@ -25,15 +25,15 @@ package struct TrafficRecorder: Sendable {
         guard let start = candidates.first?.span.lowerBound, let end = candidates.last?.end else {
             return nil
         }
-        // Choose the pass number before counting. Two processes that find the same difference then write the same
-        // series, and the difference does not count twice.
+        // Choose the pass number before counting. If two processes find the same difference, they then write it to the
+        // same series, so it is not counted twice.
         let pass = try await freePass(after: start)
         let slots = Slots(start...end, length: Recording.interval)
         let counts = try await recording.countSent(slots, reader.storage)
         let known = try await reader.count(slots, reader.storage.memory.part())
         let change = RecordingChange(from: known, to: counts)
-        // If more samples have expired than an import has added, the number of samples does not reveal the import. So
-        // compare the event counts.
+        // Compare the event counts too, because the number of samples does not reveal an import if more samples have
+        // expired than the import has added.
         let candidates = candidates.map { hour in
             var hour = hour
             if hour.mayHideImport,
@@ -57,8 +57,8 @@ package struct TrafficRecorder: Sendable {
         }
         guard !hours.isEmpty else { return nil }
         let isWhole = try await write(change, in: hours, pass)
-        // After a conflict, write 0 as the mark of each hour (its sample of `Recording.hoursName`). That uses up the
-        // pass without marking the hours as complete, so the next attempt corrects them in a new pass.
+        // After a conflict, write 0 as each hour's sample of `Recording.hoursName`. The pass number is then in use, but
+        // the hours are not marked as complete, so the next attempt corrects them in a new pass.
         guard
             try await write(
                 series(Recording.hoursName, of: hours, pass) { isWhole ? $0.nextMark : 0 }
@@ -110,7 +110,8 @@ package struct TrafficRecorder: Sendable {
         var isWhole = true
         for flow in change.flows {
             let rows = change.samples(of: flow, in: hours, hasBuckets: recording.hasBuckets)
-            // Ingesters do not always detect a duplicate timestamp, so skip flows that an interrupted attempt wrote.
+            // Skip the flows that an interrupted attempt has already written in this pass. Writing them again would be
+            // unsafe, because ingesters do not always detect a duplicate timestamp.
             guard rows.isEmpty || leftovers[flow.labels] == nil else {
                 isWhole = false
                 continue

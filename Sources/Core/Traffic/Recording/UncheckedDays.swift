@@ -74,13 +74,14 @@ struct UncheckedDays: Sendable {
         return earlier + (try await daysInMemory(TimeRange(start: middle, end: range.end), reader))
     }
 
-    /// For each day that has blocks with source samples, returns the versions that are accepted as proof of a check.
+    /// For each day that has blocks with source samples, returns the versions that are accepted as proof that the day
+    /// was checked.
     ///
     /// The last version in each list is the day's current version.
     ///
-    /// If retention may hide samples of a day, its current version includes the retention policy, so that the day is
-    /// checked again when the policy changes. The version without the policy is listed too, so that a check that was
-    /// made before the samples were hidden stays valid.
+    /// If retention may hide samples of a day, the current version includes a hash of the retention policy. The day is
+    /// thus checked again when the policy changes. The version without that hash is accepted too, so that a check from
+    /// before the samples were hidden stays valid.
     private static func versions(
         in range: TimeRange,
         _ reader: RecordingReader

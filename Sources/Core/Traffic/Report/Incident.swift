@@ -19,7 +19,7 @@ struct Incident: Sendable {
     private static let refusedShare = 0.5
     /// The minimum number of bad requests in an incident.
     ///
-    /// It does not apply if the share of bad requests over the whole range is too high.
+    /// The minimum does not apply if bad requests exceed the incident threshold as a share of the whole range.
     private static let fewestEvents = 5.0
 
     let kind: Kind
@@ -40,8 +40,8 @@ struct Incident: Sendable {
     var harm: Double {
         switch kind {
         case .failures: count
-        // Slowness and client errors weigh less than failures. Constant slowness may be intended, as in streams, and
-        // clients may cause their own errors.
+        // Slowness and client errors weigh less than failures. Constant slowness may be intended, as with streaming
+        // responses, and client errors may be the clients' own fault.
         case .slow: count * (seconds?.usual == nil ? 1e-6 : 0.2)
         case .clientErrors: count * 0.01
         }

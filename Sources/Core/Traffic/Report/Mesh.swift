@@ -55,8 +55,8 @@ struct Mesh: Sendable {
         var incoming: [CountedFlow] = []
         var outgoing: [CountedFlow] = []
 
-        /// Whether the node is rated by its outgoing requests because, like a gateway, it reports
-        /// almost no incoming ones.
+        /// Whether the node's health is judged by its outgoing requests, because it has almost no incoming ones, as is
+        /// typical of a gateway.
         var isSender: Bool {
             let received = incoming.filter(\.isVolume)
             guard !outgoing.isEmpty, received.allSatisfy({ $0.from?.kind == .unknown }) else {
@@ -91,7 +91,10 @@ struct Mesh: Sendable {
         for (measure, counts) in counts { try add(counts.flows, of: measure, check: check) }
     }
 
-    /// Returns the node of a party, also trying the party without its cluster if its name alone is unambiguous.
+    /// Returns the node of a party.
+    ///
+    /// If the party has no node, it is looked up again without its cluster, provided that no other cluster has a party
+    /// of the same name.
     subscript(party: Party) -> Node { nodes[party] ?? nodes[resolved(party)] ?? Node(party: party) }
 
     mutating func add(_ flows: [FlowCounts], of measure: Measure, check: () throws -> Void) throws {
@@ -122,10 +125,11 @@ struct Mesh: Sendable {
         return CountedFlow(flow, measure, counts, from: from, to: resolved(Party(calleeOf: flow)))
     }
 
-    /// Returns the flows that complete the traffic of a host, or of a workload in an unknown cluster.
+    /// Returns the other flows to the same destination, for a party that is a host or a workload in an unknown cluster.
     ///
-    /// These flows go to the same host or workload, but name both the workload and its cluster. Only failed requests
-    /// lack their workload or cluster, so without these flows the party would show as 100 % failed.
+    /// Such a party has only failed requests, because only those lack their destination workload or cluster. The
+    /// returned flows go to the same host or workload, but name both the workload and its cluster. Without them, the
+    /// party would show as 100 % failed.
     func peers(of party: Party) -> [CountedFlow] {
         if party.kind == .service { return served[ByteString(party.name)] ?? [] }
         guard party.cluster == Party.unknownCluster else { return [] }
@@ -134,9 +138,10 @@ struct Mesh: Sendable {
         }
     }
 
-    /// Returns the nodes of the workload's hosts at which requests arrived without reaching any workload.
+    /// Returns the host nodes that hold the requests that were addressed to this workload's hosts but reached no
+    /// workload.
     ///
-    /// This happens when the workload has no healthy pod, for example.
+    /// Such requests occur when the workload has no healthy pod, for example.
     func hosts(of node: Node) -> [Node] {
         guard node.party.kind == .workload else { return [] }
         let own = Set(node.incoming.map { ByteString($0.flow.host) })
@@ -159,8 +164,9 @@ struct Mesh: Sendable {
 
     /// Whether a node is a waypoint proxy without failures.
     ///
-    /// Such a node has neither requests nor failed connections. In addition, a waypoint must have reported a flow from
-    /// one of the node's callers to one of its callees.
+    /// A node is taken to be one if both of these conditions hold:
+    /// - It has neither requests nor failed connections.
+    /// - A waypoint has reported a flow from one of the node's callers to one of its callees.
     func isWaypoint(_ node: Node) -> Bool {
         let all = node.incoming + node.outgoing
         guard all.total(of: .requests) + all.failures == 0 else { return false }

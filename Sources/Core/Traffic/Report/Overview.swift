@@ -5,9 +5,9 @@ internal import PromQL
 struct Overview {
     private let maker: RowMaker
     private let rows: [TrafficRow]
-    /// The rows that count for the verdict, which are all rows except those of unknown callers.
+    /// The rows from which the report's verdict on overall health is derived: all rows except those of unknown callers.
     ///
-    /// Unknown callers appear only on the map.
+    /// Unknown callers appear only on the service map.
     private let judged: [TrafficRow]
     private let hasDoubts: Bool
 

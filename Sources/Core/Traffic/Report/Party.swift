@@ -9,7 +9,7 @@ package struct Party: Hashable, Comparable, Sendable {
         case service
         /// All hosts that the mesh does not know.
         case passthrough
-        /// All callers that do not say who they are.
+        /// All callers that the metrics do not identify.
         case unknown
     }
 

@@ -40,9 +40,10 @@ struct PodReport {
 
     var podCount: Int { attempts.grouped(by: \.pod).count }
 
-    /// A sentence that names the pod with far more than its share of the failures.
+    /// A sentence that names the pod whose share of the failures is far higher than its share of the requests.
     ///
-    /// If there is no such pod, the sentence names such a node instead. It is empty if there is neither.
+    /// If there is no such pod, the sentence names a Kubernetes node that meets the same condition. It is empty if
+    /// there is neither.
     var culprit: Sentence {
         let (failures, requests) = (attempts.failures, attempts.total(of: .requests))
         for (rows, noun) in [(pods, "pod"), (nodes, "node")] {

@@ -182,7 +182,8 @@ package struct ServiceReport: Sendable {
                     in: cells
                 )
                 found.append((measure, counts))
-                // The sums are needed only to compute the mean of flows whose buckets were dropped.
+                // Skip the duration sums if all flows have buckets. The sums are needed only to compute the mean
+                // duration of flows whose buckets were dropped.
                 if busy.allSatisfy({ counts[$0.counts.labels]?.rows.isEmpty == false }) { break }
             }
         }

@@ -1,6 +1,7 @@
 /// The sums of a set of flows over time.
 ///
-/// `events` counts requests plus failed connections or, if there are no requests, all connections.
+/// `events` counts the requests plus the failed connections. If there are no requests, it counts all connections
+/// instead.
 struct Tally {
     let flows: [CountedFlow]
     let timeline: Timeline

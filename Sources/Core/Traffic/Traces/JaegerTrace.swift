@@ -104,7 +104,8 @@ struct JaegerTrace {
 
     /// Returns `top` and all spans below it.
     ///
-    /// Each span has one parent, so only a cycle through `top` could repeat a span.
+    /// Each span has only one parent, so the walk could visit a span twice only through a cycle that includes `top`.
+    /// Skipping `top` as a child prevents that.
     private func descendants(of top: Int) -> [Int] {
         var (found, next) = ([top], 0)
         while next < found.count {

@@ -36,7 +36,8 @@ package struct TraceSearch: Sendable {
     private static let pageSize = 20
     /// The maximum number of search requests.
     ///
-    /// Jaeger cannot sort by duration, so each request asks for traces slower than the fastest trace kept so far.
+    /// Jaeger cannot sort by duration. The search is therefore repeated, and each request asks for traces that are
+    /// slower than the fastest trace kept so far.
     private static let maximumRounds = 5
 
     package init(of service: String, in range: TimeRange, wantsFailures: Bool) {

@@ -12,10 +12,11 @@ struct GapFailures {
     let parts: Slots
     private let cells: Slots
     private let gaps: [ClosedRange<Int64>]
-    /// For each gap, the part that is more than one scrape interval away from both of its ends.
+    /// The core of each gap: the part that is more than one scrape interval away from both ends of the gap.
     ///
-    /// A pod makes requests shortly before its first scrape and shortly after its last one. The retries of a healthy
-    /// job therefore reach into a gap, but not into its core. A gap counts only if its core has failures.
+    /// A pod makes requests shortly before its first scrape and shortly after its last one. The retried failures of a
+    /// healthy job can therefore lie near the ends of a gap, but not in its core. The failures in a gap are counted
+    /// only if its core has failures.
     private let cores: [ClosedRange<Int64>]
     /// The ends of all gaps and cores.
     private let gapEnds: Slots
@@ -23,7 +24,8 @@ struct GapFailures {
     private let reported: [Double]
     /// For each part, the failures that the less preferred reporter saw.
     private var seen: [Double]
-    /// The gap boundaries that fall among samples with failures that a block summary omitted.
+    /// The ends of gaps and cores that lie in a run of samples that contains failures but was omitted by a block
+    /// summary.
     ///
     /// See ``TrafficCounts/missedCutoffs``.
     private(set) var missedCutoffs: Set<Int64> = []
@@ -75,7 +77,8 @@ struct GapFailures {
     /// - Returns: The corrected fraction for each of the ``parts``, and for each cell the number of failures that the
     ///   correction adds.
     func correct(_ cellShares: [Double]) -> (shares: [Double], addedFailures: [Double]) {
-        // A gap may reach beyond the last cell, so the arrays of cells have one more entry.
+        // A gap may reach beyond the last cell, so `added` and `totals` have an extra entry for the time after that
+        // cell.
         let cellOf = parts.edges.dropFirst().map(cells.slot(of:))
         var shares = cellOf.map { $0 < cells.count ? cellShares[$0] : 0 }
         var (outside, added) = (seen, Array(repeating: 0.0, count: cells.count + 1))
@@ -89,8 +92,8 @@ struct GapFailures {
                 (shares[part], outside[part]) = (share, 0)
             }
         }
-        // A cell's share already includes the extra failures of a gap, spread over the whole cell. Lower the share
-        // outside the gaps, so that these failures are not counted twice.
+        // A cell's share already accounts for the extra failures of a gap, but spreads them over the whole cell. Lower
+        // the share in the rest of the cell, so that these failures are not counted twice.
         var totals = added.map { _ in 0.0 }
         for (cell, failures) in zip(cellOf, outside) { totals[cell] += failures }
         for (part, cell) in cellOf.enumerated() where outside[part] > 0 {

@@ -9,7 +9,8 @@ struct ReporterComparison {
 
     /// One flow for each edge on which a less preferred reporter has more events than were counted.
     private(set) var undercounted: [Flow] = []
-    /// The ends of gaps for which only a block summary was read; see ``TrafficCounts/missedCutoffs``.
+    /// The ends of gaps around which a block summary omitted samples that the count needs; see
+    /// ``TrafficCounts/missedCutoffs``.
     private(set) var missedCutoffs: Set<Int64> = []
     /// For each edge, the events that have been counted from the reporters added so far.
     private var counted: [Labels: EdgeActivity] = [:]
@@ -95,7 +96,8 @@ struct ReporterComparison {
         _ flow: Flow,
         beyond earlier: EdgeActivity
     ) -> [Double] {
-        // Two proxies measure different durations and sizes for the same requests, so these get more tolerance.
+        // Two proxies measure different durations and sizes for the same requests, so those two measures get a higher
+        // tolerance than request counts.
         let shares = activity.shares(
             beyond: earlier,
             tolerance: measure == .durationSum || measure == .tcpBytes ? 1.5 : 1.05,

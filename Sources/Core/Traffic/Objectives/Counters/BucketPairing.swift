@@ -87,11 +87,11 @@ struct BucketPairing {
         return entries
     }
 
-    /// Restricts the counted times of the totals that the bucket selector excludes, such as the totals of failed
-    /// requests.
+    /// Limits the times in which the `excluded` totals are counted.
     ///
-    /// These totals need no bucket. But they are not counted at times when no bucket has samples and the other totals
-    /// are left out. Otherwise their events would be the only ones counted at those times.
+    /// These are the totals that the bucket selector excludes, such as the totals of failed requests, so they need no
+    /// bucket. They are not counted at times when no bucket has samples and other totals are left out for that reason.
+    /// Otherwise only the events of the excluded totals would be counted at those times.
     ///
     /// - Parameters:
     ///   - leftOut: The times in which other totals do not count.
@@ -141,9 +141,10 @@ struct BucketPairing {
         return total
     }
 
-    /// Returns entries for the buckets of one histogram that are used for the indicator's bound.
+    /// Returns entries for the buckets of one histogram that are compared with the indicator's bound.
     ///
-    /// These are the nearest bucket at or above the bound, and higher buckets for the times in which it has no samples.
+    /// Normally this is the nearest bucket at or above the bound. At times when that bucket has no samples, a higher
+    /// bucket is used.
     private mutating func layouts(
         of nearest: Entry,
         beside total: Entry,
@@ -218,7 +219,7 @@ struct BucketPairing {
         }
     }
 
-    /// Whether `times` include all samples of an entry that are counted.
+    /// Whether `times` include all samples of `entry` that lie in the counted range.
     private func covers(_ times: Coverage, _ entry: Entry) -> Bool {
         let counted = self.times.slots.range.clamped(to: .min...entry.end)
         return entry.life.runs.allSatisfy { run in

@@ -18,7 +18,8 @@ struct CounterSelector: Sendable {
             exactMatchers = matchers
             return
         }
-        // Prometheus 3 writes `250.0` for `250`, and native histograms have no `le` label.
+        // The pattern also accepts `250.0` for `250`, because Prometheus 3 writes bounds that way. It accepts an empty
+        // value, because native histograms have no `le` label.
         let pattern = "|\(text)|\(text).0".replacing(".", with: #"\."#).replacing("+", with: #"\+"#)
         exactMatchers =
             matchers + [try LabelMatcher(name: "le", operation: .matches, value: pattern)]

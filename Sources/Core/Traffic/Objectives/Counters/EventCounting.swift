@@ -16,7 +16,7 @@ struct EventCounting {
         var part: Int
         /// The nearest buckets below ``bound``, each with the times in which it is used.
         ///
-        /// The events between such a bucket and ``part`` may be above or below the bound.
+        /// Observations that lie in ``part`` but not in the lower bucket may be either above or below the bound.
         var lowerParts: [(part: Int, times: Coverage?)]
         /// The time after which the samples of this entry are ignored.
         var end = Int64.max
@@ -210,7 +210,8 @@ struct EventCounting {
                 counts.addDoubt(warning, in: times.slots[slot])
             }
         }
-        // A long count reads summaries, which do not show exactly when a counter had its last event.
+        // A count of a long range reads block summaries, which do not show exactly when a counter had its last event.
+        // If that count warns about missing counters, repeat it with all samples.
         if times.slots.range.length > TrafficCounter.shortRange,
             !counts.doubts.isDisjoint(with: MissingCounters.warnings)
         {
@@ -290,7 +291,8 @@ struct EventCounting {
         guard row.sum > 0 else { return }
         try counts.add(row, as: .uncertain, of: budget)
         counts.noteBound(bound, in: between)
-        // Subtract the uncertain events from the bad events, so that the budget shows the best case.
+        // The uncertain events have already been counted as bad. Subtract them again, so that the budget shows the best
+        // case.
         if entry.kind == .bad { try counts.add(row.map(-), as: .bad, of: budget) }
     }
 

@@ -31,7 +31,7 @@ struct MissingCounters {
         check: () throws -> Void
     ) throws {
         let names = try CounterPairing.sharedNames(totals, parts, check: check)
-        // A healthy service may have no counter of bad events.
+        // A missing counter of bad events gets no warning, because a healthy service may not have one.
         let withoutPart = indicator.partKind == .good ? Self.withoutGood : nil
         for (counters, others, matchers, warning) in [
             (parts, totals, indicator.part.matchers, withoutPart),

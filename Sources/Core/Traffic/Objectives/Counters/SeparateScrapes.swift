@@ -2,9 +2,9 @@ internal import MetricsModel
 
 /// Recognises good events that are scraped separately from their totals, as when the totals come from a load balancer.
 ///
-/// If the events of such counters were counted at the times of their scrapes, a window could contain one more scrape of
-/// the total than of the good events, and all events of that scrape would count as bad. So the events are spread over
-/// the time between two scrapes.
+/// Events normally count at the time of their scrape. With separate scrapes, a window could then contain one more
+/// scrape of the total than of the good events, and all events of that scrape would count as bad. To avoid this, the
+/// events of such counters are spread over the time between two scrapes.
 enum SeparateScrapes {
     typealias Entry = EventCounting.Entry
 
@@ -25,8 +25,8 @@ enum SeparateScrapes {
         return ofTargets.contains { target, entries in
             guard let total = spans[target] else { return hasTotalAlone }
             let interval = max(1, births.interval(of: target))
-            // One series that is in step with the totals is enough, because the timestamps of the other series may
-            // merely be irregular.
+            // One series that is scraped together with the totals is enough to rule out separate scrapes, because the
+            // other series may merely have irregular timestamps.
             return !entries.contains { isTogether($0, with: total, interval: interval) }
         }
     }
@@ -43,7 +43,8 @@ enum SeparateScrapes {
             let rest = abs(distance) % interval
             return min(rest, interval - rest) <= entry.life.timeTolerance
         }
-        // A series of deltas pauses while it has no events, so its samples do not show the interval.
+        // A series of deltas pauses while it has no events, so the distance between its samples is not its scrape
+        // interval.
         return entry.instrument.isOfDeltas
             || isWholeIntervals(entry.life.start - total.lowerBound)
             || isWholeIntervals(entry.life.span.upperBound - total.upperBound)
