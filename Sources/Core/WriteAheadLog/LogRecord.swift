@@ -77,8 +77,8 @@ public struct LoggedSamples: Sendable, Equatable {
     public var others: [LoggedSample]
     /// The data that was removed from memory; a record with a removal has no series definitions and no samples.
     ///
-    /// It is not a case of ``LogRecord``, because a new case would break the `switch` statements of the library's
-    /// users.
+    /// A removal is not a separate case of ``LogRecord``, because a new case would break the `switch` statements of the
+    /// library's users.
     package var removal: LoggedRemoval?
     /// Samples that this replica has withdrawn because the other replicas refused them.
     ///

@@ -84,7 +84,7 @@ public struct RecordFrame: Sendable {
     /// The next offset, starting with `offset`, where the marker may begin.
     func nextCandidate(in bytes: UnsafeRawBufferPointer, from offset: Int) -> Int? {
         guard offset < bytes.count, let base = bytes.baseAddress else { return nil }
-        // Segments are large and most of their bytes are intact, so the search must not compare byte by byte.
+        // Search with `memchr`, because segments are large and comparing them byte by byte would be slow.
         let first = Int32(UInt8(truncatingIfNeeded: marker))
         guard let hit = memchr(base + offset, first, bytes.count - offset) else { return nil }
         return UnsafeRawPointer(hit) - base
@@ -94,7 +94,7 @@ public struct RecordFrame: Sendable {
     static func isZero(_ bytes: Slice<UnsafeRawBufferPointer>) -> Bool {
         let bytes = UnsafeRawBufferPointer(rebasing: bytes)
         guard let base = bytes.baseAddress, !bytes.isEmpty else { return true }
-        // True if the first byte is zero and each byte equals the next one.
+        // All bytes are zero if the first byte is zero and each byte equals the next one.
         return bytes[0] == 0 && memcmp(base, base + 1, bytes.count - 1) == 0
     }
 

@@ -10,7 +10,9 @@ package struct OTLPCounts: Sendable, Equatable {
     package internal(set) var samples = 0
     /// A warning about the first problem that caused no data point to be lost, such as a dropped exemplar.
     package internal(set) var warning: String?
-    /// A few non-delta points from each of the request's first resources, used to detect series with several senders.
+    /// A few non-delta points from each of the request's first resources.
+    ///
+    /// They are used to detect series to which several senders write.
     package internal(set) var senders: [SenderSample] = []
 
     /// Returns the number for the response field `rejected_data_points`.

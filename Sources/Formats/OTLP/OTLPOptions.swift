@@ -31,7 +31,9 @@ package struct OTLPOptions: Sendable {
     package var addsZeroAtStart = false
     /// The lookback delta of queries; `target_info` gets two samples per lookback delta.
     package var lookbackMilliseconds: Int64 = 300_000
-    /// The latest accepted time in milliseconds; later points will be refused, so they get no `target_info` samples.
+    /// The latest timestamp that the distributor accepts, in milliseconds.
+    ///
+    /// Later points will be refused, so no `target_info` samples are added for them.
     package var latestTime = Int64.max
     /// The names of labels that will be removed later; deltas that differ only in these labels are added up.
     package var droppedLabels: [String] = []

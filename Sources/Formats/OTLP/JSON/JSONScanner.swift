@@ -52,7 +52,7 @@ struct JSONScanner: ~Copyable {
         return true
     }
 
-    /// Reads the characters of a number, or the content of a string, because numbers may be quoted.
+    /// Reads the text of a number, which may also be written as a quoted string.
     mutating func numberText() throws(Failure) -> Bytes {
         guard peek() != UInt8(ascii: "\"") else { return try string() }
         let start = position

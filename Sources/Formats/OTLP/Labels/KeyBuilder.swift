@@ -88,8 +88,8 @@ struct KeyBuilder: ~Copyable {
 
     /// Combines the values of attributes that map to the same label name, and moves `position` to their last slot.
     ///
-    /// If names are escaped, the values are joined by semicolons. Otherwise a key was sent twice, and the last value
-    /// counts.
+    /// If names are escaped, different keys can map to one name, and their values are joined by semicolons. Without
+    /// escaping, a collision means that the same key was sent twice, and the last value is used.
     @inline(never)
     private mutating func resolveCollision(
         at position: inout Int,

@@ -96,7 +96,8 @@ struct Resource: ~Copyable {
 
     /// The key of `target_info`, valid until the next call.
     ///
-    /// - Returns: nil if the series would add no labels, or if it has neither `job` nor `instance` to join on.
+    /// - Returns: nil if the resource has only the attributes from which `job` and `instance` are made. Also nil if
+    ///   `target_info` would have neither `job` nor `instance`, because queries could not join on it.
     mutating func targetInfoKey(budget: inout WorkBudget) throws(Fault) -> Bytes? {
         guard attributes.items.contains(where: { !Self.identifies($0.key) }) else { return nil }
         targetAttributes.removeAll(keepingCapacity: true)

@@ -39,7 +39,8 @@ struct AttributeList: ~Copyable {
     /// The value of the first attribute whose key is `key`.
     func value(of key: StaticString) -> Bytes? { items.first { $0.key.equals(key) }?.value }
 
-    /// Reads the common form on a fast path: a key followed by a string value, with all lengths in one byte.
+    /// Reads an attribute on a fast path if it has the common form: a key followed by a string value, with each length
+    /// encoded in one byte.
     @inline(__always)
     private static func shortString(in message: Bytes) -> Attribute? {
         guard let bytes = message.baseAddress, message.count >= 6, message.count < 0x80 else {

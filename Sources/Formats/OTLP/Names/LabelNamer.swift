@@ -15,8 +15,8 @@ struct LabelNamer: ~Copyable {
     mutating func name(of key: Bytes, in arena: inout TextArena) throws(Fault) -> Bytes {
         guard !key.isEmpty else { throw .refused(.invalidAttributeName(key)) }
         guard escapes else { return key }
-        // Leave room for a prefix by writing the longest one, `key_`, before the name. The result then includes only as
-        // much of that room as the name needs.
+        // Write the longest possible prefix, `key_`, before the name. The result then starts at the beginning of that
+        // prefix, inside it or after it, depending on which prefix the name needs.
         escaped.removeAll()
         escaped.append(literal: "key_")
         let start = escaped.count

@@ -78,7 +78,9 @@ struct MetricNamer: ~Copyable {
         append(part: typeWord)
     }
 
-    /// Appends an underscore and a name part; the first part gets the underscore only if it begins with a digit.
+    /// Appends an underscore and a part of the name.
+    ///
+    /// At the start of a name, the underscore is written only if the part begins with a digit.
     private mutating func append(part: Bytes) {
         guard let first = part.first else { return }
         if text.count > 0 || first.isDigit { text.append(.underscore) }

@@ -59,7 +59,8 @@ extension DataPoint {
         let total = others.reduce(counts.reduce(UInt128(zeroCount)) { $0 + UInt128($1) }) {
             $0 + UInt128($1)
         }
-        // Observations that are NaN are in no bucket.
+        // The count may exceed the total of the buckets if the sum is NaN, because NaN observations are counted but are
+        // in no bucket.
         guard total == count || (total < count && sum?.isNaN == true) else {
             throw .refused(.countDiffers(count: count, buckets: Double(total)))
         }

@@ -32,8 +32,8 @@ struct TargetInfo: ~Copyable {
             numbers[fingerprint] = series
             keys.append(texts.keep(key))
         }
-        // Once there are many samples, add only one per resource. Otherwise many resources with one old point each
-        // could push the request over its limit.
+        // Once the request has many `target_info` samples, add only one more per resource. A resource with an old point
+        // needs many samples, so many such resources could otherwise push the request over its limit.
         let most = samples.count < limits.maximumSeries / 4 ? Self.maximumSamples : 1
         let first = max(span.lowerBound, span.upperBound - (most - 1) * step)
         for time in stride(from: first, to: span.upperBound, by: Int(step)) {

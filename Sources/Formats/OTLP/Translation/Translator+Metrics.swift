@@ -74,7 +74,7 @@ extension Translator {
         try budget.spend(metric.name.count + metric.unit.count + metric.help.count)
         let fingerprint = metric.fingerprint
         if let number = familyNumbers[fingerprint] { return number }
-        // Translating a name works byte by byte, so it is charged more than a copy.
+        // A name is translated byte by byte, which is slower than copying it, so charge more work for each byte.
         try budget.spend(4 * (metric.name.count + metric.unit.count))
         let name = try metricNamer.name(of: metric, in: &familyTexts)
         familyNumbers[fingerprint] = families.count

@@ -40,8 +40,9 @@ extension Translator {
 
     /// Handles a point without a value.
     ///
-    /// A point that came as JSON is refused, because there a missing value means a misspelt member name or a NaN.
-    /// Otherwise this method warns that the point is stored as 0, as in Prometheus.
+    /// A point that came as JSON is refused, because in JSON a value is missing only if its member name is misspelt or
+    /// the value is NaN. A point that came as protobuf is stored as 0, as in Prometheus, and this method adds a
+    /// warning.
     @inline(never)
     private mutating func noteMissingValue(of metric: Metric) throws(Fault) {
         if encoding == .json { throw .refused(.valueMissing) }

@@ -88,9 +88,9 @@ package final class IndexReader {
         }
     }
 
-    /// The offset of the postings of the empty label; nil if the index has no series.
+    /// The offset of the postings list of the empty label; nil if the index has no series.
     ///
-    /// This list contains all series. It comes first in the table, except in version 1.
+    /// That list contains all series. It is the first entry of the postings table, except in version 1 of the index.
     private static func listOfAllSeries(
         table offset: Int,
         in window: SourceWindow

@@ -110,8 +110,8 @@ struct BitReader {
 
     /// Whether a sample is later than the previous sample; throws if it is earlier.
     ///
-    /// Callers skip a sample that is not later. If several samples have the same timestamp, only the first is therefore
-    /// kept.
+    /// Callers skip a sample that has the same timestamp as the previous one, so only the first sample of each
+    /// timestamp is kept.
     @inline(__always)
     func isLater(_ time: Int64, than previous: Int64) throws(PrometheusFormatError) -> Bool {
         guard time >= previous else { throw failure("the samples of the chunk are out of order") }

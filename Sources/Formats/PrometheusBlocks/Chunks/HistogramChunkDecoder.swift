@@ -3,8 +3,9 @@ internal import RemoteWrite
 
 /// Decodes a chunk of native histograms, with integers or floats as counts.
 ///
-/// The only reset hint that is kept is "gauge". The other hints compare a sample with the previous sample, which may be
-/// a different one after blocks are merged or samples are deleted.
+/// The only counter reset hint that is kept is "gauge". The other hints describe a sample relative to the previous
+/// sample. They can become wrong, because merging blocks or deleting samples can change which sample is the previous
+/// one.
 struct HistogramChunkDecoder {
     private var bits: BitReader
     private let sampleCount: Int
@@ -130,7 +131,7 @@ struct HistogramChunkDecoder {
         if hasFloats {
             for index in counts.indices { counts[index] = floats[first + index].value }
         } else {
-            // Each integer is the difference to the bucket before.
+            // Each integer is the difference from the previous bucket's count.
             var count: Int64 = 0
             for index in counts.indices {
                 count &+= integers[first + index].value

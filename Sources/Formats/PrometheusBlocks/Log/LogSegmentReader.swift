@@ -88,7 +88,8 @@ package struct LogSegmentReader: ~Copyable {
     {
         let start = offset
         let room = Self.pageSize - start % Self.pageSize
-        // Skip the rest of the page by default, because no fragment can be located after a damaged one.
+        // Advance to the end of the page first, in case this fragment is damaged: the fragments after a damaged one
+        // cannot be located. If the fragment is valid, the offset is corrected below.
         offset = min(start + room, window.size)
         let page = try window.bytes(at: start, count: offset - start)
         if page[0] == 0, page.allSatisfy({ $0 == 0 }) { return nil }

@@ -21,7 +21,8 @@ package struct PrometheusLogRecord {
     package private(set) var deletions: [(reference: UInt64, times: ClosedRange<Int64>)] = []
     /// The record's type byte if it is unknown, as from a newer Prometheus; otherwise nil.
     package private(set) var unknownType: UInt8?
-    /// The first reason for which an undamaged entry was skipped, such as a series with a duplicate label.
+    /// The reason why the first undamaged entry was skipped, such as a series with a duplicate label; nil if none was
+    /// skipped.
     package private(set) var refusal: String?
     private var builder = SeriesKeyBuilder()
 
@@ -50,7 +51,8 @@ package struct PrometheusLogRecord {
             unknownType = type
             return
         }
-        // Chunk markers only record which out-of-order samples the server has also written to `chunks_head`.
+        // Ignore chunk markers, because they only record which out-of-order samples Prometheus has also written to
+        // `chunks_head`.
         guard kind != .chunkMarkers else { return }
         var times = EntryTimes(hasStarts: kind.hasStarts)
         var elementCount = 0

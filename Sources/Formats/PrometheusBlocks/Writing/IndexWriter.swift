@@ -90,7 +90,8 @@ struct IndexWriter {
         let tableStart = file.position
         try file.append(section: table)
         var contents: [UInt8] = []
-        // The two label index sections are empty, so they get the offsets of the two postings sections.
+        // The table of contents also lists the two label index sections. They are empty, so they get the same offsets
+        // as the two postings sections.
         for start in [
             symbolsStart, seriesStart, postingsStart, tableStart, postingsStart, tableStart,
         ] {

@@ -43,7 +43,7 @@ extension DecodedWriteRequest {
             var previous = UnsafeBufferPointer<UInt8>(start: nil, count: 0)
             while cursor.position < bytes.count {
                 guard let (name, value) = cursor.next(), !value.isEmpty,
-                    // This comparison also refuses an empty first name.
+                    // `previous` starts out empty, so this comparison also fails if the first label has an empty name.
                     compareBytes(previous, name) < 0
                 else { return false }
                 previous = name

@@ -36,8 +36,8 @@ extension DecodedWriteRequest {
 
     /// Records the metadata of the current series, unless it equals the last recorded metadata of the same metric.
     ///
-    /// All series of a metric repeat its metadata, usually one after the other. Comparing only with the last entry
-    /// bounds the cost.
+    /// All series of a metric repeat its metadata, usually one after the other. Comparing only with the metric's last
+    /// entry therefore finds most repetitions, at a constant cost per series.
     mutating func noteSeriesMetadata(
         _ range: Range<Int>,
         in body: UnsafeRawBufferPointer,

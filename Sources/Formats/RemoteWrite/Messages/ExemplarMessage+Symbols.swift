@@ -30,8 +30,8 @@ extension ExemplarMessage {
                             field,
                             type,
                             symbolCount: symbols.count,
-                            // A label has two references and takes at least six bytes, so allow one reference per three
-                            // bytes.
+                            // A label has two references and takes at least six bytes in a series key, so the byte
+                            // limit allows one reference per three bytes.
                             limit: Self.maximumLabelBytes / 3,
                             into: &references
                         )

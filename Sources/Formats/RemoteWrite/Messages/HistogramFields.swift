@@ -159,7 +159,8 @@ struct HistogramFields {
         // counts have rounding errors.
         guard !isFloat, !histogram.isStaleMarker else { return }
         let inBuckets = try integerBucketSum()
-        // Observations that are NaN are in no bucket.
+        // The count may exceed the total of the buckets if the sum is NaN, because NaN observations are counted but are
+        // in no bucket.
         let isSound = sum.isNaN ? inBuckets <= integerCount : inBuckets == integerCount
         guard isSound else {
             throw .countDiffersFromBuckets(
@@ -210,7 +211,7 @@ extension Histogram.Buckets {
     fileprivate var halved: Histogram.Buckets {
         var halved = Histogram.Buckets()
         for (index, count) in zip(indexes, counts) {
-            // (i + 1) / 2 rounded down, without a sum that could overflow.
+            // This computes (index + 1) / 2, rounded down, without an addition that could overflow.
             let merged = (index >> 1) + (index & 1)
             if halved.indexes.last == merged {
                 halved.counts[halved.counts.count - 1] += count

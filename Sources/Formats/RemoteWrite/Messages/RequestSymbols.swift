@@ -49,9 +49,9 @@ struct RequestSymbols {
 }
 
 extension RequestSymbols {
-    /// The number of bytes that are always copied for a short string, whatever its length.
+    /// The number of bytes that are copied for a short string, even if the string is shorter.
     ///
-    /// Up to this many bytes after a key may therefore be overwritten.
+    /// Writing a key may therefore overwrite up to this many bytes after its end.
     fileprivate static let slack = 16
 
     /// Returns the size in bytes of the series key for the labels in `references`.
