@@ -4,7 +4,8 @@ package import MetricsModel
 ///
 /// PromQL cannot do that, because it hides staleness markers.
 package protocol StalenessReader: Sendable {
-    /// The kind of the last sample that the matching series have within the lookback periods of `times`.
+    /// The kind of the last sample that the matching series have in `times`, or within the lookback delta before
+    /// `times`.
     ///
     /// If the series end in different ways, the highest-ranking kind is returned: a value ranks above a staleness
     /// marker, and a marker above no sample.

@@ -47,7 +47,7 @@ public protocol ExpressionEvaluator: Sendable {
 
     /// Runs lengthy processing of query results, such as expanding templates, on the cores that run queries.
     ///
-    /// The work starts when the scheduler picks the tenant.
+    /// The work starts when the query scheduler gives the tenant a core.
     ///
     /// - Parameter work: The processing, which must call its argument `check` often. That call yields to other work,
     ///   and throws if the processing has to stop.

@@ -16,8 +16,9 @@ extension IngesterDirectory {
             throw IngesterError.notAcceptingReads(state: "missing: \(list)")
         }
         for member in readers.members { try await member.client.storeSamples(of: tenant) }
-        // Read the ring last, to find ingesters that were not asked to flush. An ingester that joins after this read
-        // either has no older samples, or learns which deletions it has missed.
+        // Read the ring after the flushes, to detect ingesters that this process did not know and so has not asked to
+        // flush. An ingester that joins after this read is harmless: either it is new and has no older samples, or it
+        // is returning and learns on registration which deletions it has missed.
         let names = known.instances
         let unknown = try await ring.members().filter {
             $0.mayHoldSamples && !names.contains($0.instance)

@@ -4,8 +4,9 @@ internal import MetricsModel
 
 /// Delays an ingester's shutdown until the ring can do without it, that is, until there is no `LeaveObstacle`.
 ///
-/// Kubernetes stops the pods of several StatefulSets at the same time. A lease lets only one ingester at a time check
-/// the ring and mark itself as leaving, so two ingesters never both leave on the assumption that the other one stays.
+/// Kubernetes may stop the pods of several StatefulSets at the same time, and each ingester could then leave on the
+/// assumption that the others stay. To prevent this, an ingester holds a lease while it checks the ring and marks
+/// itself as leaving.
 package struct LeaveGate: Sendable {
     /// An event to be logged.
     package enum Event: Sendable, Equatable {

@@ -88,7 +88,7 @@ package final class LogGapWatch: CallAdmission {
     /// Whether the log has been compared with the ring row that this ingester's previous process left.
     package var knowsPredecessor: Bool { state.withLock { $0.repair.knowsPredecessor } }
 
-    /// Whether another process holds this instance's ring row, so that this process has no row to remove.
+    /// Whether another live process is registered under this instance name, so that this process has no row to remove.
     var waitsForName: Bool {
         state.withLock { !$0.repair.knowsPredecessor && $0.claim.isHolderAlive }
     }
@@ -124,9 +124,10 @@ package final class LogGapWatch: CallAdmission {
         feed.yield((ring.members, ring.countsByZone))
     }
 
-    /// Returns whether the ingester may accept writes before it has registered, and if so prepares it to accept them.
+    /// Returns whether the ingester may accept writes before it has registered, and if so prepares for these writes.
     ///
-    /// Writes may be accepted if the last known ring already sends writes to this address and lists the same log ID.
+    /// The ingester may do so if its row in the last known ring already accepts writes, and has the same address and
+    /// log ID.
     func resume(at address: String) -> Bool {
         state.withLock { state in
             guard let row = state.row, row.state.takesWrites, row.address == address,
@@ -185,7 +186,8 @@ package final class LogGapWatch: CallAdmission {
     /// Throws ``NameInUse`` while another process may still be running under this ingester's name.
     private func claim(_ row: RingMember, at address: String, now: Int64) throws(NameInUse) {
         let refusal = state.withLock { state -> NameInUse? in
-            // Compare the address too, because a fresh copy of a disk has the same log ID as its original.
+            // The row belongs to another process if it names another log or another address. The log ID alone is not
+            // enough, because a fresh copy of a disk has the same log ID as its original.
             guard state.repair.namesOtherLog(row) || row.address != address,
                 !state.claim.isGone(row, at: now)
             else { return nil }

@@ -54,8 +54,7 @@ package final class MemberLifecycle: Sendable {
 
     /// The wait between two attempts to flush everything.
     private static let flushPause = Duration.seconds(1)
-    /// The maximum number of pauses, each of length ``flushPause``, while a leaving ingester waits for its log gap to
-    /// close.
+    /// A leaving ingester waits at most this many times ``flushPause`` for the gap in its log to close.
     private static let gapPauses = 60
 
     /// - Parameters:
@@ -211,7 +210,7 @@ package final class MemberLifecycle: Sendable {
                 runState.knownAt = .max
                 participant.noteKnown()
             }
-            // If nothing has changed, the membership ignores this event.
+            // Report the wanted mode on every tick; ``RingMembership`` ignores the event if the mode is unchanged.
             var events = [
                 RingMembership.Event.readOnlyRequested(
                     participant.cannotWrite || control.wantsReadOnly
@@ -294,8 +293,8 @@ package final class MemberLifecycle: Sendable {
         } catch {
             let event: RingMembership.Event =
                 switch error {
-                // The store has a lower epoch, so no other process has taken over the identity. Instead, the store was
-                // restored to a time before this process registered.
+                // A process that took over the instance name would have raised the epoch. A lower epoch means that the
+                // store was restored to a time before this process registered.
                 case StoreError.fenced(_, let epoch) where epoch < member.epoch: .forgotten
                 case StoreError.fenced: .fenced
                 case let use as NameInUse where use.isCopy: .fenced

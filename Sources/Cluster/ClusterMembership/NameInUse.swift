@@ -3,9 +3,9 @@ internal import HashRing
 /// The error thrown when another process is registered under this ingester's name and may still be alive.
 package struct NameInUse: Error, CustomStringConvertible {
     let holder: RingMember
-    /// Whether the other process is alive and has the same log, so that this process runs on a copy of its disk.
+    /// Whether this process runs on a copy of the other process's disk: that process is alive and has the same log ID.
     ///
-    /// This process must then stop, because its flush could restore deleted samples.
+    /// This process must then stop, because flushing the copied log could restore samples that were deleted since.
     let isCopy: Bool
 
     package var description: String {

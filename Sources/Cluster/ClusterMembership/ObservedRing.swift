@@ -90,7 +90,8 @@ package struct ObservedRing: Sendable {
         let former = ring
         self.members = members
         silence.update(members, at: uptime)
-        // Members that are still handing over their tenant shards stay in those shards, as dead members do.
+        // A leaving or read-only member stays in its tenant shards until queriers know its replacement. Like a dead
+        // member, it keeps its place in the shards but gets no writes.
         let held = handover.update(members, byZone: zones.countsByZone, at: uptime)
         var placed = members
         for index in placed.indices where held.contains(placed[index].instance) {

@@ -114,7 +114,7 @@ package final class RingWatch: IngesterDirectory {
 
     /// Makes the watch also check this process's poll and heartbeat timing against the first ingesters that it sees.
     ///
-    /// Ingesters that appear later are not checked, so that rolling out new intervals does not stop the processes that
+    /// Ingesters that appear later are not checked. Otherwise a rollout of new intervals would stop the processes that
     /// still run with the old intervals.
     package func checkTiming() { work.withLock { $0.checksTiming = true } }
 
@@ -144,7 +144,8 @@ package final class RingWatch: IngesterDirectory {
     ///
     /// Queries of these tenants may skip that ingester.
     ///
-    /// - Returns: nil if the shard sizes or the ring's recent past are unknown, or the ring does not list the ingester.
+    /// - Returns: nil if the shard sizes or the recent changes to the ring are unknown, or if the ring does not list
+    ///   the ingester.
     package func strayTenants(
         among tenants: [TenantID],
         on instance: String,
@@ -193,14 +194,15 @@ package final class RingWatch: IngesterDirectory {
             )
         }
         let begunAt = clock.uptime
-        // Fetch the departed members both before and after the current members, because some may leave or return in
-        // between. Only the first read of the ring fetches them twice, because the extra call doubles the wait during
-        // an outage of the store.
+        // On the first read of the ring, fetch the departed members both before and after the current members, because
+        // a member may leave or return between the calls. Later reads skip this extra call, because it doubles the wait
+        // during an outage of the store.
         let departedBefore = copy == nil ? await departedMembers() : []
         let members = try await members(since: isWhole ? nil : copy)
         try checkSettings(against: members)
-        // A new member accepts writes only after the propagation delay. So it can join, accept writes and leave
-        // unnoticed only if two reads of the ring are further apart than that delay.
+        // An ingester may have joined, accepted writes and left again since the previous read. A new member accepts
+        // writes only after the propagation delay, so this is possible only if the two reads are further apart than
+        // that delay.
         let mayHaveMissed =
             copy.map { clock.uptime - $0.begunAt > settings.propagationDelay.milliseconds } ?? true
         let departedAfter = mayHaveMissed ? await departedMembers() : []

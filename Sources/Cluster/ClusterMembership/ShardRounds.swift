@@ -1,8 +1,10 @@
 /// Decides when a process may write, and how long its queries may rely on tenant shards.
 ///
-/// In each round, the process compares its shard sizes with those of the other processes. The result is valid for two
-/// intervals. A process with different sizes waits two intervals before it writes. By then, every querier has either
-/// noticed the different sizes, or its last comparison has expired and it queries all ingesters anyway.
+/// Once per interval, in a *round*, the process compares its shard sizes with those of the other processes. Its queries
+/// rely on the result for two intervals, and after that they go to all ingesters.
+///
+/// A process whose sizes differ from the others' waits two intervals before it writes. By then, every querier has
+/// either noticed the difference or lacks a valid comparison, and in both cases it queries all ingesters.
 package struct ShardRounds {
     /// The number of rounds for which a process's ``TenantShards/digest`` stays in the store.
     package static let leaseRounds = 8
@@ -11,7 +13,9 @@ package struct ShardRounds {
     ///
     /// Once true, it stays true, because ``TenantShards`` itself delays later changes of shard sizes.
     package private(set) var mayWrite = false
-    /// The uptime until which this process can be sure to have noticed every writer with different shard sizes.
+    /// The uptime until which queries may rely on tenant shards.
+    ///
+    /// Until then, no process can write with different shard sizes without this process having noticed.
     package private(set) var trustedUntil = Int64.min
     /// Milliseconds between two rounds.
     private let interval: Int64
@@ -26,9 +30,10 @@ package struct ShardRounds {
 
     package init(interval: Int64) { self.interval = interval }
 
-    /// Whether other processes have had different shard sizes for longer than an ordinary change of sizes explains.
+    /// Whether the shard sizes of other processes have differed for longer than they do during an ordinary change.
     ///
-    /// An ordinary change takes some rounds to reach all processes, and the old digest then has to expire in the store.
+    /// An ordinary change takes some rounds to reach all processes, and the digest of the old sizes then has to expire
+    /// in the store.
     package var isDifferenceLasting: Bool { differingRounds > Self.leaseRounds + 2 }
 
     package func mustRenew(_ digest: String) -> Bool {

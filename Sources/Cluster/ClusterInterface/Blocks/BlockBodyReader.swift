@@ -41,8 +41,8 @@ package struct BlockBodyReader: Sendable {
                     hasMoved = hasMoved || row.objectKey != wanted[index].block.objectKey
                     wanted[index].block.objectKey = row.objectKey
                 }
-                // If a block was moved to the bucket and back, its row looks unchanged. So retry once even if no row
-                // shows a move.
+                // A block that was moved to the bucket and back has the same row as before, although the read may have
+                // failed while the block was away. So retry once even if no row shows a move.
                 let mayBeBack = attempts == 1 && error is StoreError
                 guard hasMoved || mayBeBack, attempts < Self.maximumAttempts else {
                     throw try await explained(error, wanted)
@@ -68,8 +68,8 @@ package struct BlockBodyReader: Sendable {
 
     /// Returns the error to report for a failed read.
     ///
-    /// The result is ``BlockElsewhere`` if this process is not configured with the bucket that the catalog names.
-    /// Otherwise it is `error` itself, and a ``StoreError`` is always returned unchanged.
+    /// A ``StoreError`` is always returned unchanged. Any other error is replaced by ``BlockElsewhere`` if this process
+    /// is not configured with the bucket that the catalog names.
     private func explained(_ error: any Error, _ wanted: [BlockRead]) async throws -> any Error {
         guard !(error is StoreError),
             let block = (wanted.first { $0.block.objectKey != nil } ?? wanted.first)?.block

@@ -8,9 +8,9 @@ public protocol BlockStore: Sendable {
     ///
     /// A retired block with the same id becomes live again, even if a merge has copied its samples to another block.
     ///
-    /// If ``NewBlock/deletionsSeen`` is nil, the call throws when a block with the same id exists and has not *seen* a
-    /// deletion request that overlaps its time range (see ``BlockRecord/deletionsSeen``). If the existing block is
-    /// retired, every request counts. If it is live, only flushed and processed requests count.
+    /// If ``NewBlock/deletionsSeen`` is nil and a block with the same id exists, the call checks the deletion requests
+    /// that overlap the block. It throws if one of them has not been applied to the existing block (see
+    /// ``BlockRecord/deletionsSeen``). Pending requests are ignored in this check if the existing block is live.
     ///
     /// If ``NewBlock/deletionsSeen`` is set, an existing block's ``BlockRecord/deletionsSeen`` is raised to at least
     /// that number. Processed deletions with higher numbers are reopened, so that they are applied to the block.
@@ -116,10 +116,10 @@ public struct NewBlock: Sendable {
     /// A summary of each metric, by name, for planning and cardinality.
     public var metrics: [MetricSummary]
     public var body: [UInt8]
-    /// The number of the newest deletion that does not apply to the block's samples.
+    /// The number of the newest deletion request that must not be applied to this block; later requests are applied.
     ///
-    /// It is nil if the publishing ingester has missed no deletion, that is, if it flushed its samples for every
-    /// deletion request, as the other ingesters did.
+    /// It is nil in the usual case, in which the publishing ingester has flushed for every deletion request. The store
+    /// then sets the number itself.
     public var deletionsSeen: Int64?
 
     public init(
@@ -162,11 +162,11 @@ public enum StoreError: Error, Equatable, CustomStringConvertible {
     case leaseLost(String)
     /// A block to be replaced is no longer live, or further deletions were applied to it after its row was read.
     case notLive(BlockID)
-    /// The block to be published was stored before, and deletions with numbers up to `newest` may have deleted some of
-    /// its samples since then.
+    /// An identical block was stored before, and deletion requests with numbers up to `newest` may since have deleted
+    /// some of its samples.
     ///
-    /// If the samples have been written again after these deletions, publish the block with `newest` as
-    /// ``NewBlock/deletionsSeen``.
+    /// If a client has written the samples again after these deletions, publish the block again with
+    /// ``NewBlock/deletionsSeen`` set to `newest`.
     case deleted(BlockID, newest: Int64)
     /// The schema is not the one this version needs.
     case schemaMismatch(found: Int, needed: Int)

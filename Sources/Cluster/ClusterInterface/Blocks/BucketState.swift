@@ -39,10 +39,13 @@ package struct BucketState: Sendable, Equatable {
 
     /// Checks that a process configured with `bucket` can read the moved blocks, usually with one small request.
     ///
-    /// A bucket with another name is accepted if it has the objects, for example because they were copied to it. In a
-    /// bucket with the expected name, a single lost object is not an error here. But if ``ObjectKeys/ownerMark`` and
-    /// ``ObjectKeys/sweepMark`` are missing too, although a sweep has finished, the process is using a different bucket
-    /// with the same name at another endpoint, and the call throws.
+    /// The check looks for the object of ``movedBlock``. If that object exists, the bucket is accepted even under
+    /// another name, because the objects may have been copied to it.
+    ///
+    /// If the object is missing from a bucket with the expected name, it may simply be lost, which is not an error
+    /// here. The call then throws only if ``ObjectKeys/ownerMark`` and ``ObjectKeys/sweepMark`` are missing too,
+    /// although a sweep has finished. This means that the process uses a different bucket with the same name, at
+    /// another endpoint.
     ///
     /// - Throws: ``ObjectStoreError``, ``BlockElsewhere``.
     package func check(_ bucket: (any ObjectStore)?) async throws {

@@ -2,10 +2,10 @@ public import BlockFormat
 public import MetricsModel
 
 extension NewBlock {
-    /// A finished block with its catalog row; its id is the hash of its bytes.
+    /// Creates a block with its catalog row from an encoded block, using the hash of the bytes as its id.
     ///
-    /// A flush that is repeated after a crash therefore finds its block in the store, replicas with the same samples store
-    /// one block, and blocks with different samples have different ids.
+    /// Identical blocks therefore have the same id. So neither a flush that is repeated after a crash nor a replica
+    /// with the same samples stores a second copy.
     public init(_ block: EncodedBlock, of tenant: TenantID, level: Int) {
         self.init(
             record: BlockRecord(

@@ -27,8 +27,8 @@ package protocol ObjectCatalog: Sendable {
 
     /// Sets the bucket that blocks move to.
     ///
-    /// - Parameter hasMovedBlocks: Whether an already moved block was found in this bucket. If false, the bucket is
-    ///   adopted only while no block has moved.
+    /// - Parameter hasMovedBlocks: Whether the caller has found a previously moved block in this bucket. If false, the
+    ///   bucket can be changed only if no block has moved to a bucket yet.
     /// - Returns: Whether blocks now move to this bucket.
     func adopt(_ location: String, hasMovedBlocks: Bool) async throws -> Bool
 
@@ -44,11 +44,11 @@ package protocol ObjectCatalog: Sendable {
     ///   moves to the bucket (``BucketState/isMovedBack``).
     func beginMove(of block: BlockRecord, to key: String) async throws -> Bool
 
-    /// Records that a block that is not in the catalog yet is about to be uploaded as `key`.
+    /// Records that a new block, which has no catalog row yet, is about to be uploaded as `key`.
     ///
     /// The catalog refers to the object once the block is staged or published.
     ///
-    /// - Parameter isImport: Whether the block has new samples; a merged block only has samples of other blocks.
+    /// - Parameter isImport: true if the block holds imported samples; false if it was merged from existing blocks.
     func beginUpload(of block: BlockRecord, to key: String, isImport: Bool) async throws
 
     /// Milliseconds since the last block in a time range was stored; nil if the range has no block.
@@ -110,9 +110,10 @@ package protocol ObjectCatalog: Sendable {
 
     func noteDescribed(_ block: BlockRecord) async throws
 
-    /// The released objects that still need a retirement mark, which tells a recovery to skip the object.
+    /// The released objects that still need a retirement mark, a small object that tells a recovery to skip the block.
     ///
-    /// An object is listed only once all live blocks of its tenant that overlap it are in the bucket.
+    /// A released object is listed only after all live blocks of the same tenant that overlap its time range have moved
+    /// to the bucket.
     func unmarkedObjects(limit: Int) async throws -> [RetiredObject]
 
     func noteMarked(_ keys: [String]) async throws
@@ -123,8 +124,8 @@ package protocol ObjectCatalog: Sendable {
     ///
     /// - Parameter found: The sweep name that the bucket's ``ObjectKeys/sweepMark`` holds; empty if there is none.
     /// - Returns: true if this database has no record of the sweep `found`, which means that the database was restored.
-    ///   In that case the release time of every released object is reset to now, because the object may still have been
-    ///   in use by a catalog row that was lost in the restore.
+    ///   The restore may have lost catalog rows that still used released objects. So the release time of every released
+    ///   object is reset to now, which postpones its deletion.
     func beginSweep(_ sweep: String, found: String, isOwner: Bool) async throws -> Bool
 
     /// Looks up objects in the catalog by key.
@@ -135,9 +136,9 @@ package protocol ObjectCatalog: Sendable {
 
     /// Marks for deletion those of `keys` that were released more than `age` ago, and returns them.
     ///
-    /// An unfinished upload that began more than `age` ago is released now, and can no longer finish. Its key is
-    /// returned only after another `age` has passed, because the upload may have finished in commits that a restore has
-    /// lost.
+    /// An unfinished upload that began more than `age` ago is treated as abandoned: its object is released now, and the
+    /// upload can no longer finish. Its key is returned only after another `age` has passed, because the upload may in
+    /// fact have finished, in a transaction that a database restore has lost.
     func condemn(
         _ keys: [String],
         releasedFor age: Duration,
@@ -163,10 +164,10 @@ package protocol ObjectCatalog: Sendable {
 
     // MARK: Recovering
 
-    /// Makes this store use other object keys, and stores the ownership record that belongs to them.
+    /// Switches this database to the key prefixes `keys`, and stores their bucket location and ownership record.
     ///
-    /// Adopting the keys of another database records a data loss, because the bucket lacks the blocks that had not yet
-    /// moved out of that database.
+    /// If the keys belonged to another database, the call also records a data loss. That database may have held blocks
+    /// that it had not moved to the bucket yet, and these blocks cannot be recovered.
     func adoptKeys(_ keys: ObjectKeys, location: String, ownership: String) async throws
 
     /// Records a possible data loss before a deletion request runs a second time.
@@ -174,21 +175,22 @@ package protocol ObjectCatalog: Sendable {
     /// The loss is recorded only if the request's range overlaps blocks that were stored after the request was made.
     func noteRepeating(_ deletion: SeriesDeletion) async throws
 
-    /// Records a deletion request that a recovery found in the bucket and that does not have to be applied to live
-    /// blocks.
+    /// Records a deletion request that a recovery has found in the bucket, without applying it to live blocks.
     ///
-    /// The descriptions of the live blocks in its range are marked as outdated, so that they are written again.
+    /// The descriptions of the live blocks in the request's range are marked as outdated, so that they are written to
+    /// the bucket again.
     ///
-    /// If the request is pending (phase `ordered`), it is recorded as *undone*: a restore has brought its series back.
-    /// An undone request stays pending.
+    /// A request that is passed in as pending (phase `ordered`) is recorded as *undone*, which means that a restore has
+    /// brought the deleted series back. Undone requests are still reported as pending.
     func noteRecovered(_ deletion: SeriesDeletion) async throws
 
-    /// Adds a live block for an existing object, and reopens the processed deletions that were not applied to it.
+    /// Adds an object that exists in the bucket to the catalog as a live block.
     ///
-    /// If the catalog has that block already, the block keeps its current bytes, and the new object is released.
+    /// Processed deletions that were not applied to the block are reopened. If the catalog already has the block in
+    /// another object, it keeps that object, and the new object is released.
     ///
     /// - Parameters:
-    ///   - isDescribed: Whether the description in the bucket is still right.
+    ///   - isDescribed: Whether the block's description in the bucket is still right.
     ///   - lostKey: The key of a lost object of the same block; the new object takes its place.
     func enter(_ block: NewBlock, isDescribed: Bool, insteadOf lostKey: String?) async throws
 
@@ -245,8 +247,10 @@ package struct RetiredObject: Sendable, Equatable {
 /// Objects in the bucket that the catalog has never known.
 package struct UnknownObjects: Sendable, Equatable {
     package var count = 0
-    /// The time range in which queries may lack samples, or show deleted samples, because of these objects; nil if no
-    /// time is affected.
+    /// The time range in which query results may be wrong because the catalog lacks these objects; nil if there is
+    /// none.
+    ///
+    /// Results in this range may lack samples, or show deleted samples.
     package var times: TimeRange?
 
     package init() {}

@@ -19,8 +19,8 @@ package struct ObjectKeys: Sendable, Equatable {
         case unconfirmed(String)
         /// An ``AppliedRetention``.
         case retention
-        /// An object that points to the objects with the given prefix, because a listing of the bucket may omit them;
-        /// see ``ObjectKeys/pointer(to:)``.
+        /// An object that names a key prefix whose objects may be missing from bucket listings; see
+        /// ``ObjectKeys/pointer(to:)``.
         case pointer(String)
         case probe
     }

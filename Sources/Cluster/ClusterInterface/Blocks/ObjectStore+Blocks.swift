@@ -3,7 +3,7 @@ package import MetricsModel
 extension ObjectStore {
     /// The maximum number of in-flight requests for one read.
     private static var maximumRequests: Int { 64 }
-    /// The number of in-flight bytes at which a read starts no further request.
+    /// A read starts no further request while at least this many of its bytes are in flight.
     private static var maximumInFlight: Int { 32 << 20 }
 
     /// Reads byte ranges of blocks that are in this bucket, and returns them in the form of ``BlockStore/read(_:)``.

@@ -104,7 +104,9 @@ public struct DeletionRules: Sendable {
             .map { ($0.number, $0.range) }.sorted { $0.number < $1.number }
     }
 
-    /// Whether a rule applies in `place`: in memory it applies only until the ingesters have flushed the samples.
+    /// Whether a rule applies in `place`.
+    ///
+    /// A rule applies to samples in memory only until the ingesters have flushed for its deletion request.
     private static func holds(_ rule: Rule, _ place: Place) -> Bool {
         switch place {
         case .memory: rule.phase == .ordered

@@ -19,11 +19,11 @@ public protocol DeletionStore: Sendable {
         overlapping range: TimeRange
     ) async throws -> [SeriesDeletion]
 
-    /// The deletions that a query of a time range needs before it has listed its blocks, sorted by number.
+    /// The deletions that a query of a time range reads before it lists its blocks, sorted by number.
     ///
-    /// The result contains all of ``deletionsInForce(of:overlapping:)``. If any processed deletion overlaps the range,
-    /// the result also contains a processed deletion that is at least as new. That deletion itself need not overlap the
-    /// range.
+    /// The result contains all of ``deletionsInForce(of:overlapping:)``. It may also contain the tenant's newest
+    /// processed deletion, even if that deletion lies outside the range. If a processed deletion overlaps the range,
+    /// the result is guaranteed to contain that deletion or a newer processed one.
     func latestDeletions(
         of tenant: TenantID,
         overlapping range: TimeRange
@@ -58,9 +58,9 @@ public protocol DeletionStore: Sendable {
     @discardableResult
     func advance(_ deletion: SeriesDeletion, to phase: SeriesDeletion.Phase) async throws -> Bool
 
-    /// The tenant's live blocks in a time range that still need a deletion applied to them, oldest first.
+    /// The tenant's live blocks that overlap a time range and still need a deletion applied to them, oldest first.
     ///
-    /// `deletion` is the number of the deletion. A block is in the range if it overlaps the range.
+    /// `deletion` is the number of the deletion request.
     ///
     /// - Parameter limit: Largest number of rows in the result.
     func blocks(

@@ -2,7 +2,8 @@
 ///
 /// A term begins with each restart, failover or restore of the database; see ``StoreHistory``. Queries then wait
 /// briefly until the ingesters have checked that the catalog lists their blocks. If commits are known to be lost,
-/// queries do not use the catalog until each ingester has stored its blocks again or the wait for it has been given up.
+/// queries do not use the catalog until each ingester has stored its blocks again, or until ``StoreFollower`` stops
+/// waiting for that ingester.
 struct CatalogWait {
     enum Verdict: Equatable {
         case usable

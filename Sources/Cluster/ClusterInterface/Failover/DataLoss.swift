@@ -102,8 +102,8 @@ public struct DataLoss: Sendable, Hashable {
 
     /// Whether `times` may lack late samples: samples that arrived during ``range``, but have timestamps before it.
     ///
-    /// `limits.maxSampleAge` does not bound the age of such samples: the limit may have changed since, and it does not
-    /// apply to recordings of mesh traffic.
+    /// Late samples can have any age, despite `limits.maxSampleAge`. That limit may have changed since they arrived,
+    /// and it does not apply to the series that Engram itself writes for `limits.recordServices`.
     package func affectsLateSamples(in times: TimeRange) -> Bool {
         let isByArrival =
             cause == .logsLost || cause == .ingestersRemoved || cause == .databaseWentBack
@@ -117,8 +117,8 @@ public struct DataLoss: Sendable, Hashable {
 public protocol DataLossStore: Sendable {
     /// Records a loss; the call may be repeated.
     ///
-    /// Nothing happens if the range is empty, or if a recorded loss of the same tenant and cause already includes it. A
-    /// recorded loss does not count here if it is acknowledged and has a lower number than `loss`.
+    /// Nothing happens if the range is empty, or if a recorded loss of the same tenant and cause already includes the
+    /// range. This comparison ignores acknowledged losses whose number is lower than that of `loss`.
     ///
     /// If an unacknowledged loss of the same tenant and cause overlaps or touches the range, the call widens that loss
     /// instead of adding a new one.

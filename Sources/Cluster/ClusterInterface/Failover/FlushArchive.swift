@@ -90,7 +90,7 @@ public struct FlushNotes: Sendable, Equatable {
     public var known: StoreMark?
     /// The ``StoreMark/progress`` since which these notes record every flush.
     ///
-    /// If it is nil, it is set at the next contact with a database.
+    /// A nil value is replaced the next time that the ingester reaches a database.
     public var completeSince: Int64?
     /// The receipts, oldest first.
     public var receipts: [Receipt] = []

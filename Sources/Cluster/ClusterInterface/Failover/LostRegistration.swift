@@ -11,8 +11,8 @@ package struct LostRegistration: Sendable, Equatable {
     package var joinedAt: Int64
     /// When this process first saw the instance's last registration.
     ///
-    /// If the ``StoreMark/progress`` of a term (see ``StoreHistory``) is later than this time, then that term began
-    /// after the registration was lost.
+    /// The time is used to estimate when the rollback happened. A term (see ``StoreHistory``) whose
+    /// ``StoreMark/progress`` is later than this time must have begun after the rollback, so the estimate ignores it.
     package var seenAt: Int64
 
     /// The maximum difference between `joinedAt` or `seenAt` and the database's clock, in milliseconds.

@@ -209,16 +209,20 @@ public final class StoreFollower: Sendable {
     private func mustGiveUp(_ ingester: StoreStatus.Unchecked, at now: Int64) -> Bool {
         let isOverdue = now - ingester.since >= timeout
         if ingester.wentBack { return ingester.cannotTell || isOverdue }
-        // Keep an ingester with `isDoubtful` on the unchecked list while it may still return, instead of recording a
-        // data loss. Queries wait for it only briefly, and most failovers lose nothing.
+        // A standby was promoted if `isDoubtful` is set, but no commit is known to be lost. Keep waiting for the
+        // ingester while it may still return, instead of recording a data loss: most failovers lose nothing, and
+        // queries are delayed only briefly.
         return ingester.isDoubtful && (ingester.cannotTell || isOverdue && ingester.hasLeftRing)
     }
 
-    /// Records the loss of what an ingester may have flushed, and removes the ingester from the ring if it is dead.
+    /// Records a data loss for the samples that an ingester may have flushed, and removes it from the ring if it is
+    /// dead.
     ///
-    /// A rolled-back ring may list ingesters that have since left permanently. They must be removed here, because two
-    /// such ingesters would make every query fail, and neither could be removed in the usual way while the other is
-    /// listed. The recorded loss covers all samples that a dead ingester may have held according to its row in the
+    /// A rolled-back ring may list ingesters that have since left permanently. Two such ingesters would make every
+    /// query fail, and the usual removal refuses to remove one of them while the other is listed. So they must be
+    /// removed here.
+    ///
+    /// For a dead ingester, the recorded loss also covers all samples that it may have held according to its row in the
     /// ring.
     private func giveUp(_ ingester: StoreStatus.Unchecked, _ report: inout Report) async throws {
         var ingester = ingester
@@ -227,8 +231,8 @@ public final class StoreFollower: Sendable {
             $0.instance == ingester.instance && $0.heartbeatAge >= timeout
         }
         if let dead {
-            // An ingester that is only cut off from the database accepts writes until all distributors have read the
-            // ring, so the range extends into the future.
+            // The ingester may be alive and only cut off from the database. It then accepts writes until all
+            // distributors have seen its removal from the ring, so the range extends into the future.
             let unstored = dead.gapWithoutLog.times(at: status.now, margin: 0)
             ingester.range = ingester.range.union(
                 TimeRange(start: unstored.start, end: status.now + timeout)

@@ -83,7 +83,7 @@ public struct StoreStatus: Sendable, Equatable {
         case always
     }
 
-    /// An ingester that has not yet compared what it flushed in earlier terms with the database.
+    /// An ingester that has not yet checked that the database still has the blocks that it flushed in earlier terms.
     public struct Unchecked: Sendable, Equatable {
         public var instance: String
         /// The time range of the samples that the ingester may have flushed after ``reached``.
@@ -126,7 +126,9 @@ public struct StoreStatus: Sendable, Equatable {
     public var now: Int64
     /// When a process first noted that this term lacks commits of an earlier one; nil if none has.
     public var wentBackAt: Int64?
-    /// A deletion number below the numbers of all pending deletions of all tenants.
+    /// A deletion request number that is lower than the number of every pending request of any tenant.
+    ///
+    /// It is one below the oldest pending request, or the number of the newest request if none is pending.
     public var deletionsSeen: Int64
     /// The unchecked ingesters, ordered by instance.
     public var unchecked: [Unchecked]

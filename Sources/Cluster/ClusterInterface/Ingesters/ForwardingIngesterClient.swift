@@ -1,8 +1,8 @@
 public import MetricsModel
 
-/// A client that treats all calls alike: it passes them on to another client, checks them, or refuses them.
+/// A client that handles every kind of call with one method, which may forward, check or refuse the call.
 ///
-/// Such a client needs no change when a call is added.
+/// Conforming types need no change when a call is added to ``IngesterClient``.
 public protocol ForwardingIngesterClient: IngesterClient {
     /// Runs `call` with the underlying client.
     func forward<Answer: Sendable>(

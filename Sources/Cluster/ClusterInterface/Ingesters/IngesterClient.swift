@@ -76,9 +76,9 @@ public protocol IngesterClient: Sendable {
     /// The result is in milliseconds since the Unix epoch. Every sample that the ingester accepted with this or a later
     /// timestamp can be read without reading a block. The result never decreases while the ingester runs.
     ///
-    /// - Parameter departure: The last time at which an ingester may have left the ring, in milliseconds. Samples that
-    ///   arrived before that time may have been written to the departed ingester, and are then in its flushed blocks.
-    ///   So the result is later than every timestamp that these samples can have.
+    /// - Parameter departure: The last time at which another ingester may have left the ring, in milliseconds. Samples
+    ///   that arrived before that time may exist only in the blocks that the departed ingester flushed. So the result
+    ///   is later than any timestamp that such a sample can have.
     func wholeSince(_ tenant: TenantID, departure: Int64) async throws -> Int64
 
     /// Like ``wholeSince(_:departure:)``, for a querier that cannot read the ring.
@@ -88,8 +88,8 @@ public protocol IngesterClient: Sendable {
     /// - Parameters:
     ///   - known: The ingesters on the querier's copy of the ring; empty if the querier does not send their names.
     ///   - start: The earliest timestamp that the query needs.
-    /// - Returns: nil if the querier has missed a ring change that this ingester has seen: another ingester that may
-    ///   have samples for the query has joined or left.
+    /// - Returns: nil if the querier's copy of the ring is outdated, because an ingester that may have samples for the
+    ///   query has joined or left.
     func wholeSince(
         _ tenant: TenantID,
         departure: Int64,
@@ -113,11 +113,10 @@ public protocol IngesterClient: Sendable {
     /// Some of this ingester's samples may therefore lack a replica.
     func noteMissedWrites(of instance: String) async throws
 
-    /// Stores one line of sender information per series, and returns the lines that were stored before for the same
-    /// series.
+    /// Stores which clients send some series, and returns what was stored before for the same series.
     ///
-    /// Each line begins with the key of its series and a space. From the returned lines, a distributor learns which
-    /// senders write the same series through other distributors.
+    /// Each line describes the sender of one series, and begins with the key of that series and a space. From the
+    /// returned lines, a distributor learns which other clients write the same series through other distributors.
     func exchangeSenders(_ lines: [String], of tenant: TenantID) async throws -> [String]
 
     /// Records the heartbeat of a rule-evaluating process, and returns the recent heartbeats of all such processes.
@@ -261,9 +260,10 @@ public struct SelectRequest: Sendable, Equatable {
     public var range: TimeRange
     /// The query shards whose series are needed; only ``IngesterClient/read(_:_:)`` omits the other series.
     public var shards = SeriesShards.all
-    /// The number of leading entries needed from a list of series, label names or values; nil if all are needed.
+    /// The number of entries that the caller needs from the start of a list of series, label names or values; nil for
+    /// all.
     ///
-    /// A response may have more entries, because earlier versions ignore the limit.
+    /// A response may have more entries, because ingesters of earlier versions ignore the limit.
     package var limit: Int?
 
     public init(tenant: TenantID, matchers: [LabelMatcher], range: TimeRange) {
@@ -317,7 +317,7 @@ public enum IngesterError: Error, Equatable, CustomStringConvertible {
     case notAcceptingReads(state: String)
     /// The ingester cannot write samples to disk.
     case storageFailed(String)
-    /// The ingester would exceed a limit on what it keeps in memory; `what` describes the quantity that `limit` bounds.
+    /// The ingester would exceed a limit on what it keeps in memory; `what` names the limited quantity.
     case overloaded(what: String, limit: Int)
     /// The request is invalid; a retry cannot succeed.
     case invalidRequest(String)

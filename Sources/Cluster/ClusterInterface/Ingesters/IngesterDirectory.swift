@@ -66,8 +66,9 @@ public struct ReadSet: Sendable {
 
     public var members: [Member]
     public var missing: [Missing]
-    /// The number of failure domains that may be missing: the write quorum minus one, so that at least one copy of each
-    /// acknowledged sample is read.
+    /// The number of failure domains that may fail to answer.
+    ///
+    /// It is the write quorum minus one, so a query still reads at least one copy of each acknowledged sample.
     public var tolerated: Int
     /// The last time at which an ingester that is not in this set may have left the ring, in milliseconds since the
     /// Unix epoch.

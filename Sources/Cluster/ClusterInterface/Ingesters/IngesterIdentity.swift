@@ -46,6 +46,6 @@ public protocol CallAdmission: Sendable {
     /// The identity of the ingester.
     var identity: IngesterIdentity { get }
 
-    /// - Throws: If the ingester may lack samples that it accepted and that the request selects.
+    /// - Throws: If the request may select samples that the ingester has accepted but no longer has.
     func admit(_ request: SelectRequest) throws(IngesterError)
 }

@@ -7,7 +7,8 @@ public struct ReplicaRead: Sendable, Equatable {
         case samples(Detail)
         /// The series without their chunks.
         case labelSets(Detail)
-        /// The newest samples, as ``ReplicaPiece/newest(_:)``, with the names of the labels that series are grouped by.
+        /// The newest sample of each series, as ``ReplicaPiece/newest(_:)``; `by` names the labels to group the series
+        /// by.
         case newestSamples(by: [String])
         /// The sorted label names, as ``ReplicaPiece/texts(_:)``.
         case labelNames
@@ -22,7 +23,9 @@ public struct ReplicaRead: Sendable, Equatable {
         case only([Fingerprint])
     }
 
-    /// How long after a flush the responses still report that samples have left memory, in milliseconds.
+    /// How long after a flush an ingester's responses still report that flush, in milliseconds.
+    ///
+    /// See ``ReplicaReadEnd/complete(hasFlushedLately:)``.
     public static let flushNoticeTime: Int64 = 10_000
 
     public var request: SelectRequest
@@ -100,7 +103,7 @@ public struct SeriesDigests: Sendable, Equatable {
     }
 }
 
-/// The timestamp and group of the newest float sample that each series has in a time range, used to count series.
+/// For each series, its group and the timestamp of its newest float sample in a time range; used to count series.
 public struct NewestSamples: Sendable, Equatable {
     /// The value in ``groups`` for a series whose newest float is a staleness marker.
     public static let stale = UInt32.max

@@ -21,7 +21,8 @@ public protocol SampleLog: Sendable {
     ///
     /// - Parameter definitionsSize: The number of bytes in the record that define series references. A segment with
     ///   many definitions is allowed to grow longer, because the next segment has to repeat them.
-    /// - Returns: A ticket to wait for, or nil if `segment` is no longer current: then encode the record again.
+    /// - Returns: A ticket to wait for. The result is nil if `segment` is no longer current, and the caller then has to
+    ///   encode the record again.
     func append(
         _ record: [UInt8],
         definitionsSize: Int,
@@ -55,8 +56,9 @@ public protocol SampleLog: Sendable {
     ///
     /// It does nothing if the log has not failed.
     ///
-    /// Call it only when everything in memory is flushed. Otherwise a head may have samples whose records were never
-    /// written, and would acknowledge them when the sender retries.
+    /// Call it only when everything in memory is flushed. Otherwise a head may hold samples that are in no log record.
+    /// When the client resends these samples, the head would treat them as already stored and acknowledge them,
+    /// although they are not durable.
     ///
     /// - Throws: If the log is closed, if the old segments cannot be deleted, or if the new segment cannot be started.
     ///   The log then still accepts no records, but the old segments may already be gone.

@@ -20,7 +20,7 @@ public struct SeriesPacker {
                 return []
             }
             let full = finish()
-            // Reserve as much as the last piece needed, because a growing array is copied several times.
+            // Reserve room for as many items as the previous piece had, to avoid copying the arrays as they grow.
             piece.reserveCapacity(items: full?.count ?? 0, bytes: pieceSize)
             piece.append(fingerprint, series)
             return full.map { [$0] } ?? []

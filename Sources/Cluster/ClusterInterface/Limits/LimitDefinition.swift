@@ -39,7 +39,9 @@ public struct LimitDefinition: Sendable {
         public let here: String
         /// The meaning of 0 in Cortex, in the same form.
         public let inCortex: String
-        /// The limit to enable to get Cortex's behaviour; nil if the limit has to be omitted from the file instead.
+        /// The name of the limit to turn on to get Cortex's behaviour for 0.
+        ///
+        /// If it is nil, the user has to omit this limit from the file to get that behaviour.
         public let instead: String?
     }
 
@@ -62,7 +64,7 @@ public struct LimitDefinition: Sendable {
     public let isForEachIngester: Bool
     /// Whether a word-list value may have at most one word.
     package let takesOneWord: Bool
-    /// The values of the `reason` label with which refusals due to this limit are counted.
+    /// The `reason` label values under which the metrics count data that this limit refuses.
     public let refusals: [String]
     /// The default in Cortex, if it differs from Engram's.
     public let cortexDefault: String?

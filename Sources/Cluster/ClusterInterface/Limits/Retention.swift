@@ -44,7 +44,7 @@ public struct Retention: Sendable {
 
     /// The retention cutoffs that apply to a selector's series and are later than ``oldestTime(of:)``.
     ///
-    /// - Returns: nil if they hide no sample at or after `start`.
+    /// - Returns: nil if these cutoffs hide no sample at or after `start`.
     package func cutoffs(
         of tenant: TenantID,
         matching selector: [LabelMatcher],

@@ -60,7 +60,7 @@ package struct RetentionCutoffs: Sendable {
         )
     }
 
-    /// A copy in which the earliest cutoff hides nothing, for a caller that reads no samples before that cutoff anyway.
+    /// A copy without the earliest cutoff, for a caller that reads no samples before that cutoff anyway.
     var withoutEarliest: RetentionCutoffs {
         let earliest = times.min()
         return RetentionCutoffs(rules: rules, times: times.map { $0 == earliest ? .min : $0 })

@@ -1,6 +1,8 @@
 /// How the metrics of OpenTelemetry become series; the defaults are those of Prometheus.
 package struct OTLPLimits: Sendable, Equatable {
-    /// A list that holds the name of the translation strategy; if it is empty, ``addsSuffixes`` selects the strategy.
+    /// The name of the translation strategy, as a list of at most one word.
+    ///
+    /// If the list is empty, ``addsSuffixes`` selects the strategy.
     package var translationStrategy: [String] = []
     package var addsSuffixes = true
     package var promotedResourceAttributes: [String] = []

@@ -47,7 +47,7 @@ public struct TenantLimits: Sendable, Equatable {
     public var queryRejection = QueryRejection()
     /// Whether all queries are refused, those of the tenant's rules too.
     public var blockReads = false
-    /// Whether the traffic of the tenant's service mesh is recorded and alerted on.
+    /// Whether Engram records traffic metrics for the tenant's Istio mesh, and alerts on failing and slow workloads.
     package var recordServices = false
     /// The tenant's share of common resources, relative to a tenant with weight 1.
     public var tenantWeight = 1
@@ -63,9 +63,10 @@ public struct TenantLimits: Sendable, Equatable {
     public var maxGlobalMetadata = 0
     /// The maximum number of distinct metadata entries per metric on each ingester; 0 is no limit.
     public var maxMetadataPerMetric = 10
-    /// Equivalent to ``maxMetadataPerMetric``, because a metric's metadata is always on the same ingesters.
+    /// A second limit with the same effect as ``maxMetadataPerMetric``; 0 is no limit.
     ///
-    /// The smaller of the two limits applies; 0 is no limit.
+    /// The smaller of the two limits applies. A cluster-wide limit equals a per-ingester limit here, because all
+    /// metadata of a metric goes to the same ingesters.
     public var maxGlobalMetadataPerMetric = 0
     /// The maximum length of a metadata entry's name, help or unit, in bytes.
     public var maxMetadataLength = 1024
@@ -93,7 +94,7 @@ public struct TenantLimits: Sendable, Equatable {
     public var ingestionTenantShardSize = 0
     /// The relabelling that is applied to series before validation; nil if there is none.
     public var relabeling: Relabeling?
-    /// Whether HA deduplication is on: of the replicas of a cluster, only the elected one's samples are stored.
+    /// Whether HA deduplication is on, so that only the samples of each cluster's elected HA replica are stored.
     public var acceptHASamples = false
     /// The label that names the cluster of an HA replica.
     public var haClusterLabel = "cluster"

@@ -62,7 +62,7 @@ public struct HAElectionRow: Sendable, Equatable, Codable {
     }
 }
 
-/// A change of a row: the election of another replica, or a new sign of life of the elected one.
+/// A change of a row, which either elects another replica or records that the elected replica is still sending.
 public struct HAElectionChange: Sendable, Equatable {
     public var tenant: TenantID
     /// The name of the HA cluster: not empty, without the character NUL, at most ``maximumNameSize`` bytes.

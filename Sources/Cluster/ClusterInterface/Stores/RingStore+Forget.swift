@@ -6,7 +6,8 @@ extension RingStore {
     /// - Parameters:
     ///   - heartbeatTimeout: The milliseconds without a heartbeat after which an ingester counts as dead.
     ///   - force: Whether to remove the ingester even if samples will then be missing until it comes back.
-    /// - Returns: The reason why samples may be missing now; nil if other ingesters or the store have all of them.
+    /// - Returns: The reason why samples may be missing after a forced removal; nil if other ingesters or the store
+    ///   have all of the ingester's samples.
     /// - Throws: ``ForgetRefusal`` and ``StoreError``.
     public func forget(
         _ instance: String,

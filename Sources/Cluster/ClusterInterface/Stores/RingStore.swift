@@ -6,9 +6,12 @@ public import HashRing
 public protocol RingStore: Sendable {
     /// Takes over an instance name: inserts or replaces its row, raises the epoch by one and records a heartbeat.
     ///
-    /// An existing row keeps its tokens if `member.tokens` is empty. If the instance left the ring earlier, it may have
-    /// missed deletions: those that were pending when it left, and all later ones. These have numbers above the
-    /// returned ``RingMember/deletionsSeen``. The row keeps that value until a heartbeat clears it.
+    /// An existing row keeps its tokens if `member.tokens` is empty.
+    ///
+    /// An instance that left the ring earlier may have missed the deletion requests that were pending at that time, and
+    /// all later requests. The missed requests have numbers above the returned ``RingMember/deletionsSeen``. The row
+    /// keeps that value until a heartbeat clears it.
+    ///
     /// - Returns: The row as it is now, with the epoch that this process has to use from now on.
     func register(_ member: RingMember) async throws -> RingMember
 
@@ -23,15 +26,16 @@ public protocol RingStore: Sendable {
 
     /// Removes the member's row if it still has the same epoch.
     ///
-    /// The store also records the number of the last deletion request before the oldest pending one, or of the newest
-    /// request if none is pending. If the instance returns, this number tells it which deletions it has missed.
+    /// The store also records the number up to which no deletion request is pending. If the instance returns, it has
+    /// missed the requests with higher numbers.
     func unregister(_ member: RingMember) async throws
 
     /// The rows of all members, sorted by instance name.
     func members() async throws -> [RingMember]
 
-    /// The rows of the members that are not steady (see ``RingChanges``), sorted by instance, and a summary of the
-    /// steady members.
+    /// The rows of the members that may have changed, sorted by instance, and a summary of all other members.
+    ///
+    /// ``RingChanges`` describes which members are read.
     func changes(_ request: RingChanges.Request) async throws -> RingChanges
 }
 

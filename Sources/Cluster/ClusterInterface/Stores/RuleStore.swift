@@ -65,7 +65,8 @@ public protocol RuleStore: LeaseStore {
 
 /// The leases of processes that evaluate rules.
 ///
-/// They cover the groups of all tenants. Every lease needs a tenant, so they use the anonymous one.
+/// These leases cover the rule groups of all tenants. The store requires a tenant for every lease, so they are stored
+/// under the anonymous tenant.
 public enum RuleLeases {
     public static let tenant = TenantID.anonymous
     /// The prefix of the names of these leases; no other lease uses it.
