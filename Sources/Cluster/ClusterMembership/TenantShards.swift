@@ -5,8 +5,8 @@ internal import Synchronization
 
 /// The sizes of all tenants' shards, and the sizes that were in force recently.
 ///
-/// Queries use a new size at once, and writes use it some time later. So no sample goes to an ingester that queries do
-/// not ask.
+/// Queries use a new size at once, but writes use it only after a delay. So queries already ask an ingester by the time
+/// that it gets a tenant's samples.
 package final class TenantShards: Sendable {
     private let limits: LimitsTable
     private let isRead: @Sendable () -> Bool
@@ -112,8 +112,8 @@ package final class TenantShards: Sendable {
         on ring: HashRing,
         _ lookBack: RingHistory.LookBack
     ) -> [Int]? {
-        // Read the limit before `sizes`. When the limit changes, its former value is first recorded in `sizes`, so
-        // reading in this order misses no size.
+        // Read the current limit before reading `sizes`. A change of the limit records the former value in `sizes`
+        // before it takes effect, so no size is missed in this order.
         let present = limits.limits(for: tenant).ingestionTenantShardSize
         guard let since = lookBack.since, clock.uptime <= trustedUntil.load(ordering: .relaxed),
             digests.withLock({ $0.foreign.values.allSatisfy { $0 < since } })

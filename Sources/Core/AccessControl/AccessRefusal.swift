@@ -9,9 +9,11 @@ package enum AccessRefusal: Error, Equatable, CustomStringConvertible {
     /// The token is authentic but has expired.
     case expired
     case webToken(JWTRefusal)
-    /// There is no token, and the mesh identity is forwarded by an untrusted address.
+    /// The request has no token, and its mesh identity was forwarded from an address that is not a trusted proxy.
     case unknownProxy
-    /// There is no token, and the mesh identity cannot be trusted, because the sidecar passes TLS through unread.
+    /// The request has no token, and its mesh identity arrived through a sidecar on a TLS connection.
+    ///
+    /// A sidecar passes TLS through unread, so the client itself may have set the identity header.
     case sidecarWithTLS
     /// The proxy of the mesh does not identify the client.
     case noIdentity

@@ -22,7 +22,9 @@ package struct AccessToken: Sendable {
 package struct AccessTokens: Sendable {
     private let tokens: [ByteString: AccessToken]
 
-    /// A dummy hash for unknown token IDs, so that rejecting them takes as long as rejecting a wrong secret.
+    /// A dummy hash to compare with if a token's ID is unknown.
+    ///
+    /// Rejecting an unknown ID then takes as long as rejecting a wrong secret.
     private static let noHash = String(repeating: "-", count: 64)
 
     package init(_ tokens: [AccessToken]) {

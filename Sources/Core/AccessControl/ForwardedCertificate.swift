@@ -1,10 +1,10 @@
 /// The client identity that Envoy forwards in the header `x-forwarded-client-cert`.
 ///
 /// Each proxy on the way may add an element after a comma. Only the last element comes from the proxy that connects to
-/// us.
+/// Engram.
 ///
-/// The header is parsed as bytes. In a `String`, a client could hide the comma after its element by ending the element
-/// with a code point that combines with the comma into one `Character`.
+/// The header is parsed as bytes, not as a `String`. A client could end its own element with a code point that combines
+/// with the following comma into one `Character`. A `String` parser would then miss that comma.
 struct ForwardedCertificate {
     /// Keys in lower case, and their values; a key can repeat.
     private var fields: [(key: String, value: String)] = []

@@ -16,7 +16,7 @@ package struct JWTPolicy: Sendable, Equatable {
     package var scopeSuffix = ""
     /// The name of the claim whose selector restricts the series that a caller may read; empty if there is none.
     package var selectorClaim = ""
-    /// The scopes of tokens without any of ``scopeClaims``.
+    /// The scopes that a token gets if it has none of the ``scopeClaims``.
     package var defaultScopes: [Scope] = []
 
     /// Stands for any issuer, or any audience.
@@ -28,9 +28,10 @@ package struct JWTPolicy: Sendable, Equatable {
 
     package init() {}
 
-    /// Why every token is refused; nil if issuer and audience are set.
+    /// The refusal for all tokens while the issuer or the audience is not configured; nil if both are set.
     ///
-    /// One key may sign for several issuers and services, so a signature alone proves too little (RFC 8725, 3.8 and 3.9).
+    /// One key may sign tokens for several issuers and services, so a valid signature does not prove that a token is
+    /// meant for this server (RFC 8725, 3.8 and 3.9).
     package var missingSettings: JWTRefusal? {
         let keys =
             (issuer.isEmpty ? ["auth.jwtIssuer"] : [])

@@ -2,9 +2,10 @@ internal import MetricsModel
 
 /// The permissions of workloads in a service mesh: `spiffe://cluster.local/ns/team-a/* team-a read write`.
 ///
-/// A rule consists of an identity, tenants separated by `|`, and scopes. The identity may end with the wildcard
-/// `/*`. If one of its segments is `{tenant}`, the tenants must be `{tenant}` too, and that segment names the
-/// tenant.
+/// A rule consists of an identity, tenants separated by `|`, and scopes. The identity may end with the wildcard `/*`.
+///
+/// One segment of the identity may be the placeholder `{tenant}`. The rule's list of tenants must then be `{tenant}`
+/// too, and a workload gets the tenant that its identity has in that segment.
 package struct MeshRule: Sendable, Equatable, CustomStringConvertible {
     package let description: String
     /// The slash-separated segments of the identity.

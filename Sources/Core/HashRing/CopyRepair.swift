@@ -20,8 +20,9 @@ package struct CopyRepair: Sendable {
 
         /// The affected member; nil for disconnections and reconnections.
         ///
-        /// These two kinds name no member so that all members share one cooldown. Overload makes writes to every member
-        /// time out, and would otherwise cause one flush per member.
+        /// Without a member name, the disconnections of all members count as one cause and share one cooldown, and so
+        /// do the reconnections. Otherwise an overload, in which writes to every member time out, would cause one flush
+        /// per member.
         package let instance: String?
         package let kind: Kind
 
@@ -40,12 +41,12 @@ package struct CopyRepair: Sendable {
 
     /// The cooldown between two flushes for the same cause, so that a flapping member does not cause constant flushes.
     package static let pause: Int64 = 15 * 60_000
-    /// How long writes to a member must have failed for its reconnection to cause an early flush.
+    /// The minimum time for which writes to a member must have failed, if its reconnection is to cause an early flush.
     private static let shortestDisconnection: Int64 = 15_000
 
     private let instance: String
     private let replicationFactor: Int
-    /// How long after a change of the ring writes that were routed with the old ring may still arrive.
+    /// The maximum time between a change of the ring and the arrival of a write that was routed with the old ring.
     private let margin: Int64
     private var sightings: [String: Sighting] = [:]
     /// Whether writes were fully replicated at the last read of the ring; nil if they have never been.
@@ -86,7 +87,8 @@ package struct CopyRepair: Sendable {
         lastFlushes = lastFlushes.filter { now - $0.value < Self.pause }
         if let unstoredAge { needs = needs.filter { $0.value.upperBound >= now - unstoredAge } }
         let due = needs.filter { $0.value.lowerBound <= now }.keys
-        // An ingester cannot flush during its replay.
+        // Flush only if a due cause is not in its cooldown, and if this ingester has finished its replay, during which
+        // it cannot flush.
         guard due.contains(where: { lastFlushes[$0] == nil }),
             members.contains(where: { $0.member.instance == instance && $0.member.state.takesReads }
             )

@@ -1,9 +1,10 @@
 /// Finds dead members that can be removed from the ring without losing samples.
 ///
-/// Other members have a copy of everything that a dead member acknowledged. While these copies are only in memory and
-/// write-ahead logs, the dead member stays on the ring and counts as missing, so that queries notice if another copy is
-/// lost. The dead member can be removed once all other members have flushed the samples that they accepted before it
-/// died.
+/// Other members have a copy of everything that a dead member acknowledged. The dead member stays on the ring while
+/// these copies exist only in memory and in write-ahead logs. Queries then count it as missing, and so notice if the
+/// loss of another member leaves too few copies.
+///
+/// The dead member can be removed once all other members have flushed the samples that they accepted before it died.
 public struct DeadMembers: Sendable {
     /// When this process first saw that a member is dead.
     private struct Sighting {

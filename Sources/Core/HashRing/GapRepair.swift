@@ -1,9 +1,11 @@
 /// Detects and closes a gap in one ingester's write-ahead log, and helps other members to close their gaps.
 ///
 /// A gap is a period for which the log has lost samples. A member with a gap must not answer queries for the time
-/// before the gap's end, because queriers would count it as a complete replica. The other members have copies of the
-/// missing samples, so they all flush, and the gap is closed once they report those samples as stored. If a write
-/// quorum of members has gaps at the same time, samples may be lost permanently.
+/// before the gap's end, because queriers would count it as a complete replica.
+///
+/// The other members have copies of the missing samples, so they all flush. The gap is closed once they report that
+/// these samples are in blocks. If a write quorum of members has gaps at the same time, samples may be lost
+/// permanently.
 ///
 /// All times are milliseconds of a monotonic clock.
 public struct GapRepair: Sendable {
@@ -17,7 +19,8 @@ public struct GapRepair: Sendable {
 
     private enum State: Equatable {
         case complete
-        /// The log is new or damaged, and it is not known yet whether the member had samples.
+        /// The log is new or damaged, and it is not known yet whether this ingester's previous process had unflushed
+        /// samples.
         case doubtful
         case gap(ClosedRange<Int64>)
     }
@@ -74,7 +77,7 @@ public struct GapRepair: Sendable {
         return LogGap(startAge: now - times.lowerBound, endAge: now - times.upperBound)
     }
 
-    /// A lower bound on the time since the member last accepted a sample that its log has lost; nil if the log is
+    /// The minimum time since the member accepted the last of the samples that its log has lost; nil if the log is
     /// complete.
     public func lastMissingAge(at now: Int64) -> Int64? {
         isLogComplete ? nil : (gap(at: now)?.endAge ?? 0) - writeMargin
@@ -150,8 +153,8 @@ public struct GapRepair: Sendable {
             let own = members.first(where: { $0.instance == instance && $0.logID == logID }),
             let told = own.gap
         else { return effects }
-        // Limit `endAge` to the value in this member's ring row. It is compared with the ages of other members below,
-        // and ages in ring rows all come from the same clock, the store's.
+        // Cap `endAge` at the value in this member's ring row. The code below compares it with ages from other members'
+        // rows, and only ages from ring rows are measured by the same clock, the store's.
         gap.endAge = min(gap.endAge, told.endAge)
         let others = members.filter { $0.instance != instance && $0.mayHoldSamples }
         let gaps = [(own, gap)] + others.compactMap { other in other.gap.map { (other, $0) } }

@@ -33,9 +33,9 @@ public struct BlockDirectory: Sendable {
     let metadataPages: [BlockPage]
     /// The pages that hold the summaries' timestamps, and the pages that hold their values.
     ///
-    /// A summary consists of selected samples of a series and statistics of the rest; see `docs/design/summaries.md`.
-    /// Each list of pages is either empty or covers all rows. A block can have value pages only if it has timestamp
-    /// pages.
+    /// A summary consists of selected samples of a series and statistics about its other samples; see
+    /// `docs/design/summaries.md`. Each list of pages is either empty or covers all rows. A block can have value pages
+    /// only if it has timestamp pages.
     let summaryTimePages: [BlockPage]
     let summaryValuePages: [BlockPage]
     /// The end of the last page, as an offset into the body.

@@ -25,7 +25,7 @@ enum DirectoryCoding {
         SummaryLayout.timesSection: .timestamps, SummaryLayout.valuesSection: .values,
     ]
 
-    /// The sections whose content readers get from ``BlockDirectory``.
+    /// The sections that this version can read; the pages of other sections are skipped, except for summaries.
     private static let readSections: Set<BlockSection> = [
         .labels, .timestamps, .values, .digests, .histograms, .starts, .exemplars, .metadata,
     ]

@@ -29,8 +29,8 @@ extension LabelColumns {
         let place = table.columns.firstIndex {
             Labels.metricName.utf8.lexicographicallyPrecedes(table.labelNames[$0.name])
         }
-        // For each column and value index, the label's number in the resulting `LabelColumns`; an entry is set on first
-        // use.
+        // Caches the number that each label has in the resulting `LabelColumns`, by column and value index. An entry is
+        // nil until the label is first used.
         var numbers = table.columns.map { [UInt32?](repeating: nil, count: $0.valueCount + 1) }
         var labels: [UInt32] = []
         for one in series {

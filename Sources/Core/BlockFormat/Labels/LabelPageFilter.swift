@@ -1,9 +1,10 @@
 internal import CHashing
 internal import MetricsModel
 
-/// Tests whether a label page may contain a label value, using about a hundredth of the page's memory.
+/// A Bloom filter that tests whether a label page may contain a label value.
 ///
-/// It is a Bloom filter: it has no false negatives, and a false-positive rate of about 1 in 270.
+/// The filter takes about a hundredth of the page's memory. It has no false negatives, and a false-positive rate of
+/// about 1 in 270.
 public struct LabelPageFilter: Sendable {
     private var words: [UInt64]
 

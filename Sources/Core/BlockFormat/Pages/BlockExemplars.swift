@@ -48,8 +48,9 @@ public struct BlockExemplars: Sendable {
 
     /// Widens a time range by ``maximumDistance`` on both sides.
     ///
-    /// Given the time range of a block's samples, the result covers the block's exemplars. Given a time range of
-    /// exemplars, the result overlaps the time range of every block that may contain them.
+    /// This has two uses. If the argument is the time range of a block's samples, the result covers all of the block's
+    /// exemplars. If the argument is the time range of an exemplar query, the result overlaps every block that may
+    /// contain wanted exemplars.
     public static func times(around samples: ClosedRange<Int64>) -> ClosedRange<Int64> {
         let (lower, isBefore) = samples.lowerBound.subtractingReportingOverflow(maximumDistance)
         let (upper, isBeyond) = samples.upperBound.addingReportingOverflow(maximumDistance)

@@ -35,10 +35,12 @@ struct PageCompressor: ~Copyable, @unchecked Sendable {
 
     /// Returns the bytes to store for a page.
     ///
-    /// Levels above ``fastLevel`` are used for merged blocks. A long query reads many of their pages, so these pages
-    /// must decompress quickly. They are therefore compressed without short matches and without Huffman coding of
-    /// literals, both of which hardly shrink bit-packed numbers but take most of the decompression time. If the result
-    /// is more than an eighth larger than at ``fastLevel``, the page is compressed again without these restrictions.
+    /// Levels above ``fastLevel`` are used for merged blocks. A long query reads many pages of such blocks, so these
+    /// pages must decompress quickly. They are therefore compressed without short matches and without Huffman coding of
+    /// literals. These two features hardly shrink bit-packed numbers, but take most of the decompression time.
+    ///
+    /// If the result is more than an eighth larger than at ``fastLevel``, the page is compressed again with both
+    /// features.
     func compress(_ page: [UInt8]) throws(BlockBuildError) -> [UInt8] {
         let fast = try compress(page, [(ZSTD_c_compressionLevel, Int32(Self.fastLevel))])
         guard level != Self.fastLevel else { return fast }
@@ -53,7 +55,7 @@ struct PageCompressor: ~Copyable, @unchecked Sendable {
         _ parameters: [Parameter]
     ) throws(BlockBuildError) -> [UInt8] {
         ZSTD_CCtx_reset(context, ZSTD_reset_session_and_parameters)
-        // If this version of zstd rejects a parameter, the page is still valid.
+        // Ignore errors: if this version of zstd rejects a parameter, it still produces a valid page.
         for (name, value) in parameters { ZSTD_CCtx_setParameter(context, name, value) }
         var failure: Int?
         let bound = ZSTD_compressBound(page.count)
@@ -74,7 +76,7 @@ struct PageCompressor: ~Copyable, @unchecked Sendable {
 
 /// Decompresses stored pages.
 ///
-/// It never allocates more than the directory announces.
+/// It never allocates more than the page size that the block's directory states.
 struct PageDecompressor: ~Copyable {
     private let context: OpaquePointer
 

@@ -3,7 +3,7 @@ public import MetricsModel
 
 /// A digest of one series' samples in a block, in 36 bytes.
 ///
-/// Equal digests mean that a replica has the same samples.
+/// If two replicas have equal digests for a series, they have the same samples of that series.
 public struct SeriesDigest: Sendable, Hashable {
     public let fingerprint: Fingerprint
     /// Samples of all kinds.

@@ -27,8 +27,9 @@ struct SharedTimestamps: @unchecked Sendable {
     ///
     /// Columns that only one series uses are not kept, because that would save no decoding.
     private static let maximumSize = 8 << 20
-    /// The maximum span from the lowest to the highest column number of the series; if it is wider, no columns are
-    /// shared.
+    /// The maximum distance between the lowest and the highest column number that the selected series use.
+    ///
+    /// If their columns are further apart, no column is decoded in advance.
     private static let maximumSpan = 1 << 16
 
     /// - Parameter series: The selected series; the block must contain the timestamp columns that they refer to.

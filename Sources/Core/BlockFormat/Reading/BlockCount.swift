@@ -1,10 +1,10 @@
 package import MetricsModel
 
-/// Determines which of the matching series in a group of label pages are present at the end of a time range.
+/// Finds the matching series of some label pages that are present at the end of a time range, in order to count them.
 ///
 /// It does no IO itself: supply the ``neededPages`` until that property is nil. It builds labels once for each
-/// aggregation group, not for each series. It reads the samples of a series only if no summary shows whether the series
-/// is present.
+/// aggregation group, not for each series. It reads the samples of a series only if the series' summary (see
+/// `docs/design/summaries.md`) is missing or does not show whether the series is present.
 package struct BlockCount: Sendable {
     private enum Phase {
         case labels([NeededPage])
@@ -31,9 +31,9 @@ package struct BlockCount: Sendable {
     /// The labels of each ``CountedRow/group``.
     package var groups: [Labels] { groupNumbers.labels }
 
-    /// The maximum row count of a part, and the approximate maximum size of its samples in bytes.
+    /// The maximum row count of one ``BlockCount``, and the approximate maximum size of its samples in bytes.
     ///
-    /// A part that consists of a single label page may exceed both limits.
+    /// Larger selections are divided into parts. A part that consists of a single label page may exceed both limits.
     private static let (partRowCount, partSize) = (1 << 16, 16 << 20)
     /// The approximate maximum size in bytes of the label pages of a part; only long labels reach it.
     private static let partLabelSize = 4 << 20
@@ -185,7 +185,8 @@ package struct BlockCount: Sendable {
 
     private mutating func addFloats(_ samples: BlockSamples) throws(BlockFormatError) {
         var (times, values) = ([Int64](), [Double]())
-        // The result is cached by timestamp column: series of one scrape share that column and are mostly adjacent.
+        // Cache the index and time of the newest sample by timestamp column. The series of one scrape share that
+        // column, and are mostly adjacent.
         var known: [Int: (index: Int, time: Int64)?] = [:]
         var (previous, newest) = (-1, (index: Int, time: Int64)?.none)
         for (position, row) in zip(floats, floatRows) {

@@ -7,7 +7,7 @@ extension BlockSamples {
     ///
     /// After an error the columns may be inconsistent and must be discarded.
     ///
-    /// - Parameter started: The series that `floats` belongs to, if its start timestamps are needed; otherwise nil.
+    /// - Parameter started: The series of `floats`, from which start timestamps are read; nil if none are needed.
     package func summarize(
         _ floats: FloatPosition,
         withStartsOf started: BlockSeries?,

@@ -242,8 +242,8 @@ public struct BlockSamples: Sendable {
     ///
     /// - Parameters:
     ///   - range: The time range outside of which histograms are dropped; nil keeps all histograms.
-    ///   - mayGrow: Called with the size in bytes of the floats before they are decoded, and of each histogram chunk
-    ///     after it is decoded. If it returns false, the call throws ``BlockFormatError/cancelled``.
+    ///   - mayGrow: Called with a size in bytes, once before the floats are decoded and once after each histogram chunk
+    ///     is decoded. If it returns false, the call throws ``BlockFormatError/cancelled``.
     ///   - kept: The times around which histograms are needed; nil if all histograms are needed.
     /// - Returns: The position and length of each run of histograms that was omitted because of `kept`.
     @discardableResult

@@ -96,8 +96,9 @@ package struct BlockSummaries: Sendable {
         columns.fillStarts()
     }
 
-    /// Appends the samples that a series' summary keeps, and what the query function needs to know about the omitted
-    /// samples.
+    /// Appends the samples that a series' summary keeps, and describes the other samples in `omitted`.
+    ///
+    /// The description includes the statistic `fact` that the query function needs, such as the number of resets.
     package func decode(
         _ position: Position,
         _ fact: SummaryFact,

@@ -16,7 +16,9 @@ struct ColumnSummarizer {
         var pairCount = 0
     }
 
-    /// If a run cannot be omitted as a whole, it is split into pieces of this length, which are omitted if possible.
+    /// The length of the pieces into which a run of samples is split if the run cannot be omitted as a whole.
+    ///
+    /// Each piece is then omitted if possible.
     private static let pieceLength = 128
 
     /// Decodes a value column, appends the samples to keep, and records the runs of other samples in `omitted`.
@@ -30,7 +32,8 @@ struct ColumnSummarizer {
         _ omitted: inout [OmittedSamples]
     ) throws(ChunkError) {
         let (start, count) = (values.count, known?.count ?? timestamps.count - values.count)
-        // If a column never decreases, the kept values are enough to find the resets and the extremes.
+        // Try to decode only the kept values. If a column never decreases, the samples between them contain no reset,
+        // minimum or maximum.
         var hasOnlyKept = false
         if !addsUp, fact != .changes {
             let needsRising = (fact ?? .nothing) != .nothing
@@ -62,8 +65,8 @@ struct ColumnSummarizer {
 
     /// Moves the samples that are not omitted to the front of the buffers, and returns their number.
     ///
-    /// - Parameter values: All values of the column; nil if only the kept values were decoded, because every run
-    ///   between them may be omitted.
+    /// - Parameter values: All values of the column; nil if only the kept values were decoded, in which case all other
+    ///   samples are omitted.
     private func compact(
         _ all: ColumnTimes,
         into times: UnsafeMutableBufferPointer<Int64>,
@@ -113,8 +116,8 @@ struct ColumnSummarizer {
         in values: UnsafeMutableBufferPointer<Double>?
     ) -> Replacement? {
         guard let values = values.map({ UnsafeBufferPointer($0) }) else { return Replacement() }
-        // Keep the run if a neighbouring sample may be a staleness marker, because a window could then begin or end
-        // with an omitted sample.
+        // Keep the run if a neighbouring sample may be a staleness marker. Range functions ignore markers, so the first
+        // or last sample of a window could then lie inside the run.
         guard !values[run.lowerBound - 1].isNaN, !values[run.upperBound].isNaN,
             !values[run.upperBound + 1].isNaN
         else { return nil }

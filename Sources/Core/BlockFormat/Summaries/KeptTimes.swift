@@ -5,7 +5,8 @@ package final class KeptTimes: Sendable {
     package let needs: SummaryUse.Needs
     /// Whether floats may be omitted.
     ///
-    /// It is false if a series has floats and histograms, because a list of omitted samples describes only one kind.
+    /// It is false if a series has both floats and histograms, because a series' list of omitted samples can describe
+    /// only one of these two kinds.
     package let omitsFloats: Bool
     /// The time ranges whose samples are kept, ascending by start.
     ///
@@ -13,7 +14,7 @@ package final class KeptTimes: Sendable {
     private let ranges: [TimeRange]
 
     /// - Parameters:
-    ///   - edges: The last timestamp of each window, and the last timestamp before each window.
+    ///   - edges: For each range selector window of the query, its last timestamp and the last timestamp before it.
     ///   - whole: A time range in which no sample may be omitted, because other samples will be merged into it or some
     ///     of its samples will be hidden.
     package init(edges: [Int64], whole: TimeRange, needs: SummaryUse.Needs, omitsFloats: Bool) {
@@ -23,8 +24,7 @@ package final class KeptTimes: Sendable {
         self.needs = needs
     }
 
-    /// Whether the query function needs only the count of the histograms that are not kept, so that they can be
-    /// omitted.
+    /// Whether histograms outside the kept times may be omitted, because the query function needs at most their count.
     package func omitsHistograms(for fact: SummaryFact?) -> Bool {
         fact == nil || fact == .counter || fact == .nothing && !needs.contains(.sums)
     }
@@ -40,7 +40,8 @@ package final class KeptTimes: Sendable {
 
     /// Determines which samples of a column to keep, and writes their index ranges into `found`.
     ///
-    /// The first sample and the last three are always kept, so that two values remain before a final staleness marker.
+    /// The first sample and the last three are always kept. If the last sample is a staleness marker, this leaves the
+    /// two values before it.
     ///
     /// - Returns: The number of ranges; at least two samples lie between neighbouring ranges.
     func find(

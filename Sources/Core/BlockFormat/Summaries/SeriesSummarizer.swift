@@ -18,16 +18,16 @@ struct SeriesSummarizer: Sendable {
     /// The maximum number of resets of a counter; a series with more is treated as a gauge, and its resets are only
     /// counted.
     private static let maximumResets = 16
-    /// The longest gap between samples, in milliseconds, that a summary with hourly slots may hide.
+    /// The longest gap between samples, in milliseconds, that may lie among the omitted samples of an hourly summary.
     ///
     /// It equals the default lookback delta. The samples on both sides of a longer gap are kept, so that the summary
     /// shows when the series is present.
     private static let longestPause: Int64 = 300_000
-    /// The maximum interval in milliseconds at which the last two samples of a ``SummarySlot`` are both kept for
-    /// `irate`.
+    /// The longest sample interval, in milliseconds, for which a summary keeps the last two samples of each period.
     ///
-    /// At such short intervals this costs little, because both samples usually lie in the slot's last minute, which a
-    /// summary keeps anyway. At longer intervals, keeping both samples would enlarge a summary by half.
+    /// `irate` needs these two samples at the end of each period (``SummarySlot``). With a short interval they cost
+    /// little, because both usually lie in the period's last minute, which a summary keeps anyway. With a longer
+    /// interval, keeping both would enlarge a summary by half.
     private static let longestPair: Int64 = 40_000
 
     /// - Parameter withValues: Whether to encode ``values`` too. If false, only ``times`` is encoded, which tells when

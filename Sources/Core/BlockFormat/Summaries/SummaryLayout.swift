@@ -5,15 +5,16 @@ enum SummaryLayout {
     /// The format version of summaries, which is stored as the first byte of each timestamp page and also applies to
     /// the value pages.
     static let version: UInt8 = 1
-    /// The numbers of the two sections in the directory.
+    /// The numbers of the two summary sections (timestamps and values) in the directory.
     ///
-    /// They are not cases of ``BlockSection``, because that enum is released public API. Error messages number summary
-    /// pages as if they followed the pages of the timestamp and value sections.
+    /// They are not cases of ``BlockSection``, because adding cases would change the released public API. Error
+    /// messages therefore report summary pages as further pages of the ordinary timestamp and value sections.
     static let timesSection: UInt8 = 9
     static let valuesSection: UInt8 = 10
     /// The target size of a summary page; it is smaller than for other pages, so that a query of few series reads little.
     static let pageTargetSize = 16 << 10
-    /// The minimum number of series for which a flushed block gets summary timestamps, which are used to count series.
+    /// The minimum number of series that a flushed block must have to store summary timestamps, which speed up counting
+    /// series.
     static let fewestSeries = 1024
     /// The maximum number of kept samples per summary; a series that needs more gets no summary.
     static let maximumKeptCount = 2048
@@ -33,9 +34,10 @@ enum SummaryLayout {
 /// What the omitted samples between two kept samples contribute to the results of query functions.
 struct OmittedFacts {
     private(set) var changes = 0
-    /// The number of resets that the omitted samples add to those that the two kept samples alone would show.
+    /// The number of counter resets that the omitted samples add, compared with looking only at the two kept samples.
     ///
-    /// It is -1 if the second kept value is lower than the first, but an omitted NaN hides that decrease.
+    /// It can be -1. This happens if the second kept value is lower than the first, but a NaN among the omitted samples
+    /// hides that decrease.
     private(set) var resets = 0
     /// The minimum, or the first of several equal minima; NaN only if all values are NaN.
     private(set) var minimum: Double

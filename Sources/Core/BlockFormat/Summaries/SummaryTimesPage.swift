@@ -137,7 +137,7 @@ struct SummaryTimes {
     let sampleCount: Int
     /// The longest interval between an omitted sample and its neighbours, in milliseconds.
     let longestDistance: Int64
-    /// Whether the last two values before the end of each slot are kept.
+    /// Whether the last two values of each summary period (`slot`) are kept, as `irate` needs.
     let keepsPairs: Bool
     /// The timestamps of the kept samples, ascending; at least one.
     let timestamps: UnsafeBufferPointer<Int64>
@@ -147,8 +147,8 @@ struct SummaryTimes {
 
     /// Whether the summary shows every period in which the series is absent.
     ///
-    /// This requires that no long gap lies among the omitted samples, and that the summary keeps the two values before
-    /// each staleness marker that is not the series' last sample.
+    /// This has two conditions. No long gap may lie among the omitted samples. And if a staleness marker occurs before
+    /// the series' last sample, the summary must keep the two values before that marker.
     var showsPauses: Bool {
         longestDistance <= SummaryUse.longestPause
             && (keepsPairs || markers.isEmpty || markers.first == timestamps.last)

@@ -47,12 +47,12 @@ struct SummaryWriter {
         if lists.count + rows.count >= SummaryLayout.pageTargetSize { try closeTimes(compressor) }
     }
 
-    /// Closes the open pages, and empties value pages until the summaries take at most `1 / share` of `blockSize`.
+    /// Closes the open pages, and drops summaries until the rest take at most `1 / share` of `blockSize`.
     ///
-    /// The pages that cover the fewest samples per byte are emptied first. If that is not enough, or if it empties
-    /// every value page, the block gets no summaries.
+    /// Summaries are dropped by emptying whole value pages, beginning with the pages that cover the fewest samples per
+    /// byte. The block gets no summaries at all if they are still too large, or if every value page was emptied.
     ///
-    /// - Parameter blockSize: Bytes of all other pages.
+    /// - Parameter blockSize: The size in bytes of all other pages of the block.
     mutating func finish(
         blockSize: Int,
         with compressor: borrowing PageCompressor
@@ -90,7 +90,8 @@ struct SummaryWriter {
     private mutating func number(of list: [UInt8]) -> Int {
         if let number = numbers[list] { return number }
         lists.append(contentsOf: list)
-        // The key is a copy of `list`, so that the summarizer can reuse its buffer without a copy-on-write.
+        // Use a copy of `list` as the key. If the dictionary retained `list` itself, the summarizer's next write to
+        // that buffer would trigger a copy-on-write.
         numbers[Array(lists.suffix(list.count))] = numbers.count + 1
         return numbers.count
     }

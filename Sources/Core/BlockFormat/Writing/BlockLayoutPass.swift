@@ -17,8 +17,7 @@ struct BlockLayoutPass {
     private var metadata = MetadataPageWriter()
     /// The writer of summaries; the caller adds either all series to it or none.
     var summaries = SummaryWriter()
-    /// For each timestamp list that has been written, maps its first column in the arena to its first column in the
-    /// block.
+    /// Maps the first arena column of each timestamp list that has been written to that column's number in the block.
     private var placedTimestamps: [Int: Int] = [:]
     private var timestampColumnCount = 0
     private var rowCount = 0
@@ -141,7 +140,8 @@ struct BlockLayoutPass {
         )
         var body = directory
         body.reserveCapacity(directory.count + storedSize)
-        // The bytes of each section are freed as soon as they are copied, so that they are not in memory twice.
+        // Reset `self`, so that `sections` holds the only reference to the pages. The loop can then free each section
+        // as soon as it is copied, and the block is never in memory twice.
         self = BlockLayoutPass(symbols: LabelSymbols(names: []), version: version)
         for index in sections.indices {
             body.append(contentsOf: sections[index].pages.stored)

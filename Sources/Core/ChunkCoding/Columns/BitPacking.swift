@@ -68,7 +68,8 @@ enum BitPacking {
             target.storeBytes(of: word.littleEndian, as: UInt64.self)
             target += 8
             filled &-= 64
-            // At most 57 bits of the value are in the stored word, so the shift is less than 64.
+            // Start the next word with the bits of the value that did not fit. The shift is the number of bits that did
+            // fit, which is at most 57 and so below 64.
             word = value &>> UInt64(truncatingIfNeeded: width &- filled)
         }
         while filled > 0 {

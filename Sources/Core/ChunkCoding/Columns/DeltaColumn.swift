@@ -41,8 +41,9 @@ enum DeltaColumn {
             looked &+= end &- start
             start &+= 3 &* lookedAt
         }
-        // Differences of independent numbers have more outliers than the numbers themselves, so each higher order gets
-        // a penalty of half a bit per number.
+        // The estimate uses the mean deviation, but the packed width depends on the outliers. Differences of
+        // independent numbers have more outliers than the numbers themselves, so each higher order gets a penalty of
+        // half a bit per number.
         let handicap = looked &* Spread.logarithmOfTwo / 2
         let first = logarithms.first &+ handicap
         let second = logarithms.second &+ 2 &* handicap

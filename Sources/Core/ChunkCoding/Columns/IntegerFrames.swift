@@ -46,7 +46,7 @@ enum IntegerFrames {
         let span = UInt64(bitPattern: highest &- lowest)
         let width = BitPacking.width(holding: span)
         // Look for outliers only if the mean is much closer to one end of the range than to the other, which is typical
-        // of a frame that has some.
+        // of a frame with outliers.
         if width > 0, width < 56, count >= 16 {
             let aboveLowest = UInt64(bitPattern: sum &- lowest &* Int64(count))
             let belowHighest = span &* UInt64(count) &- aboveLowest
@@ -152,7 +152,7 @@ enum IntegerFrames {
     ) throws(ChunkError) -> (packed: UnsafeRawPointer, reference: Int64, width: Int)? {
         let header = try Header(&reader, count: count)
         let size = BitPacking.byteCount(of: count, width: header.width)
-        // `unpack` explains why eight more bytes are needed.
+        // ``PackedSums`` loads eight bytes at a time, so eight readable bytes must follow the frame.
         guard header.exceptionCount == 0, header.width <= PackedSums.widest,
             reader.remaining >= size &+ 8, let packed = reader.rest.baseAddress
         else {
@@ -172,7 +172,8 @@ enum IntegerFrames {
         into out: UnsafeMutablePointer<Int64>
     ) throws(ChunkError) {
         let size = BitPacking.byteCount(of: count, width: width)
-        // Unpacking loads eight bytes at a time. It may read past the frame, but not past the end of all bytes.
+        // Unpacking loads eight bytes at a time, and so reads past the frame. If fewer than eight bytes of input follow
+        // the frame, it is unpacked from a padded copy.
         let isPadded = reader.remaining >= size &+ 8
         let packed = try reader.take(size)
         guard let base = packed.baseAddress, size > 0 else {

@@ -20,7 +20,7 @@ struct KeptRows {
         for row in isKept.indices where isSpecial(row) { keep(around: row) }
     }
 
-    /// Keeps the rows around each value that is lower than the previous value in its column, is NaN, or follows a NaN.
+    /// Keeps the rows around each decrease within a column, and around each NaN and the value after it.
     ///
     /// - Parameter columns: Concatenated columns, each with one value per row.
     mutating func keepFalls(in columns: [Double], rows: Range<Int>) {

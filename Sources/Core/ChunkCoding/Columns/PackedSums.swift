@@ -10,7 +10,7 @@ struct PackedSums {
     private let groupShift: Int
     /// A mask that selects every second number of a group.
     private var everySecond: UInt64 = 0
-    /// A factor with one bit set for each pair, so that multiplying moves the pair to the highest bits.
+    /// A factor that adds up all pair sums in the highest bits of the product; it has one bit set for each pair.
     private var multiplier: UInt64 = 0
 
     /// The maximum supported width in bits: two numbers must fit into one unaligned 64-bit load.

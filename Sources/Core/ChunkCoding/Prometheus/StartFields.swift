@@ -37,7 +37,8 @@ struct StartFields {
         bits.write(variable: distance(index) &- (index > firstChange ? distance(index - 1) : 0))
     }
 
-    /// The time from a sample's start timestamp to the previous sample's timestamp; 0 for a delta sample that starts
-    /// exactly at the previous sample.
+    /// The previous sample's timestamp minus this sample's start timestamp.
+    ///
+    /// It is 0 for a delta sample whose interval starts exactly at the previous sample.
     private func distance(_ index: Int) -> Int64 { timestamps[index - 1] &- starts[index] }
 }
