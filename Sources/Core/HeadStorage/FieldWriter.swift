@@ -34,7 +34,7 @@ struct FieldWriter {
         position += bytes.count
     }
 
-    /// Lets the caller write the next bytes.
+    /// Passes the next `size` bytes to `body`, which must write them, and advances past these bytes.
     mutating func fill(_ size: Int, _ body: (UnsafeMutableBufferPointer<UInt8>) -> Void) {
         let target = position.assumingMemoryBound(to: UInt8.self)
         body(UnsafeMutableBufferPointer(start: target, count: size))

@@ -132,9 +132,9 @@ extension Head {
         lookup.add(.init(value), at: timestamp, key)
         windows.note(timestamp, segment: segment, settings)
         counts.samples += 1
-        // Closing the samples into a chunk walks the series' chunk list, which is slow if the list is long. Only series
-        // with many chunks get a lookup table, so such a series collects 16 times as many out-of-order samples before
-        // they are closed.
+        // Closing the out-of-order samples into a chunk walks the series' chunk list, which is slow if the list is
+        // long. A series that has a lookup table is likely to have a long list, so it collects 16 times as many samples
+        // before they are closed.
         let count = outOfOrder[number]?.count ?? 0
         if count >= settings.samplesPerChunk,
             count >= 16 * settings.samplesPerChunk || lookup.completeThrough(key) == .min

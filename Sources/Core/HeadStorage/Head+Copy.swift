@@ -224,7 +224,7 @@ extension Head {
 struct CopiedSeriesFlags: OptionSet {
     let rawValue: UInt8
 
-    /// The log segment given for the copy defines the series.
+    /// The series is defined in the log segment that was passed to `copySeries`.
     static let isDefined = CopiedSeriesFlags(rawValue: 1)
     static let hasOpenChunk = CopiedSeriesFlags(rawValue: 2)
     static let newestIsHistogram = CopiedSeriesFlags(rawValue: 4)

@@ -67,9 +67,9 @@ extension Head {
             chunk = self.chunk(header.older)
         }
         let costly = Self.costlyLookup
-        // After an expensive lookup, raise the size limit of the lookup tables so that a table for this series fits.
-        // The table keeps the total cost of lookups linear in their number. Lookups are this expensive only for series
-        // with far more samples than scraping produces.
+        // After an expensive lookup, raise the size limit of the lookup tables, so that a table for this series
+        // eventually fits. With that table, the total cost of lookups stays linear in their number. Lookups are this
+        // expensive only for series with far more samples than scraping produces.
         if case let work = passedCount + sampleCount / 16, work >= costly.passedCount {
             lookup.countLookup(weight: work / 4)
         }

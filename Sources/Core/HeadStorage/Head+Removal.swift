@@ -36,7 +36,7 @@ extension Head {
         return isFound
     }
 
-    /// Whether a record belongs to a series without samples in memory.
+    /// Whether the record with this number is in use, and its series has no samples in memory.
     func isEmpty(_ number: UInt32) -> Bool {
         let record = records[number]
         let flags = record.pointee.flags

@@ -150,6 +150,8 @@ extension Head {
         let bytes: UnsafeRawBufferPointer
     }
 
+    /// Reads the closed chunks of one series from the copy, and adds them to the series.
+    ///
     /// - Parameter found: A scratch buffer that is reused between series.
     private mutating func restoreChunks(
         of number: UInt32,

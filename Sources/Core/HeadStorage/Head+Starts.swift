@@ -33,7 +33,9 @@ extension Head {
         return true
     }
 
-    /// - Precondition: No sample of the open chunk has a start timestamp other than `start`.
+    /// Records `start` as the most recent start timestamp of a series' floats.
+    ///
+    /// - Precondition: All samples of the open chunk, if there are any, have the start timestamp `start`.
     mutating func setLatestStart(_ start: Int64, of number: UInt32) {
         while latestStarts.count <= number { latestStarts.append(0) }
         latestStarts[number].pointee = start

@@ -36,8 +36,9 @@ public struct Head: ~Copyable, Sendable {
     var cuts: [HeadCut] = []
     /// The number of the next series that the newest cut has to visit; nil once the cut has visited all series.
     var unvisited: UInt32?
-    /// Tells visited series from unvisited ones: a series' `cutParity` flag has this value once the newest cut has
-    /// visited the series.
+    /// The marker for series that the newest cut has visited.
+    ///
+    /// A series has been visited if its own `cutParity` flag equals this value.
     var cutParity = false
     /// The ``HeadCut/mark`` of the newest cut.
     var latestMark: UInt32 = 0

@@ -49,7 +49,8 @@ struct WindowSegments {
         cachedStart = .max
         cachedEnd = .min
         let touched = segments.filter { $0.key < end }
-        // A window that extends past `end` keeps its entry, because the segment may also hold its later samples.
+        // A window that extends past `end` keeps its entry, because the window's samples from `end` on are not in the
+        // cut and may be in the same segment.
         segments = segments.filter { settings.windowEnd(ofStart: $0.key) > end }
         return touched.values.min()
     }

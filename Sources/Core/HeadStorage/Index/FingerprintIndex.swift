@@ -69,7 +69,8 @@ struct FingerprintIndex: ~Copyable, @unchecked Sendable {
         place(Slot(tag: Self.tag(fingerprint), entry: number + 1))
     }
 
-    /// Removes a fingerprint if it is in the index, and closes the gap that it leaves.
+    /// Removes a fingerprint if it is in the index, and moves later entries back so that no probe sequence is
+    /// interrupted by the freed slot.
     mutating func remove(_ fingerprint: Fingerprint, number: UInt32) {
         var gap = home(Self.tag(fingerprint))
         while slots[gap].entry != number + 1 {

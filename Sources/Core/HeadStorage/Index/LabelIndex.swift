@@ -18,8 +18,7 @@ struct LabelIndex: ~Copyable {
     /// For each serial, the series' number; `dead` if the series was removed.
     private var numbers = PagedTable<UInt32>(pageShift: 13)
     private(set) var deadCount = 0
-    /// The number of series that had already been removed when the checkpoint was written from which this index was
-    /// restored.
+    /// The number of removed series that the checkpoint left out, if this index was restored from a checkpoint.
     ///
     /// These series have no serial, but their labels may still be in the tables.
     var lostCount = 0
@@ -81,7 +80,8 @@ struct LabelIndex: ~Copyable {
         var before = 0
         while let (name, value) = cursor.next() {
             var knownName: UInt32?
-            // The key and `latest` are both sorted by label name, so one pass finds the labels that they share.
+            // The labels of the key and those of the previous series (`latest`) are both sorted by name, so one pass
+            // finds the labels that the two series share.
             while before < latest.count {
                 let pair = pairs.pairs[Int(latest[before])]
                 let symbol = pairs.names[Int(pair.name)].symbol

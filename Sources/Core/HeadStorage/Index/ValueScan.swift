@@ -40,7 +40,8 @@ extension Head {
             return ValueScan(generation: labelGeneration, name: 0, serials: nil, rest: 0..<0)
         }
         let count = labelIndex.pairs.names[Int(name)].pairs.count
-        // If the label has few values, testing all of them is faster than finding the candidates.
+        // If the label has only a few values, scan all of them. That is faster than first using the matchers to narrow
+        // down the series.
         let named = matchers.filter { $0.literals != nil && !$0.matchesEmpty }
         var serials = count > 64 && !named.isEmpty ? labelIndex.candidates(for: named).serials : nil
         if serials?.count ?? 0 > 8 * count { serials = nil }

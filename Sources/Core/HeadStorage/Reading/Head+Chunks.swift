@@ -57,7 +57,8 @@ extension Head {
         while found < wanted {
             guard chunk != CellArena.none else { return nil }
             let header = chunks.header(chunk).pointee
-            // A chunk with more than `samplesPerChunk` samples is already merged, and is not merged again.
+            // A chunk with more than `samplesPerChunk` samples is the result of an earlier merge, and is not merged
+            // again.
             guard header.cut == 0, header.count <= settings.samplesPerChunk,
                 header.minTime >= windowStart, header.maxTime < start,
                 chunks.kind(chunk) == next.kind

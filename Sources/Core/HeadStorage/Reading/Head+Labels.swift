@@ -153,7 +153,7 @@ extension Head {
         if let number = serial.flatMap({ labelIndex.number(of: $0) }) { records.prefetch(number) }
     }
 
-    /// Whether any of the series that were looked at has samples in the range.
+    /// The result of probing some series for samples in the time range.
     private enum Use {
         /// A series has samples; the value is its serial.
         case found(UInt32)

@@ -177,7 +177,8 @@ extension Head {
         guard content.contains(.chunks) else {
             return hasSamples(number, in: range) ? candidate : nil
         }
-        // Chunks are almost always in time order, so they can be copied directly from their cells, newest first.
+        // A series' chunks are almost always in time order. If so (`isPlain`), they can be copied directly from their
+        // cells, newest first.
         var isPlain = record.pointee.flags.isDisjoint(with: [.outOfOrder, .others, .hasStart])
         var next = Int64.max
         if isOpenChunk(of: number, in: range) {

@@ -81,7 +81,8 @@ struct SeriesCounts {
 ///
 /// The first call walks over the postings; later calls are cheap.
 extension Head {
-    /// How many series in memory have the same metric name as a key; 0 if the key has none.
+    /// The number of series in memory that have the same metric name as the series key `key`; 0 if the key has no
+    /// metric name.
     public mutating func seriesCount(ofMetricIn key: UnsafeBufferPointer<UInt8>) -> Int {
         guard let pair = labelIndex.metricPair(of: key) else { return 0 }
         if let count = seriesCounts.metric(pair) { return count }

@@ -173,7 +173,7 @@ public struct ExemplarRing: Sendable {
         series.values.map { ($0.fingerprint, $0.labels) }
     }
 
-    /// Removes the exemplars of series in time ranges.
+    /// Removes the exemplars of each given series that lie in the time ranges listed for that series.
     ///
     /// Results of ``pending(before:)`` are no longer valid afterwards.
     package mutating func remove(_ ranges: [Fingerprint: [TimeRange]]) {
@@ -209,7 +209,7 @@ public struct ExemplarRing: Sendable {
         select(range) { matchers.allMatch($1) }
     }
 
-    /// Selects the exemplars of the series that a function chooses.
+    /// Returns the exemplars in a time range of the series for which `isWanted` returns true.
     package func select(
         _ range: TimeRange,
         where isWanted: (Fingerprint, Labels) -> Bool
@@ -235,7 +235,8 @@ public struct ExemplarRing: Sendable {
 
     // MARK: Storing in blocks
 
-    /// The pending exemplars before a time, which are to be stored in the next block together with their series.
+    /// The pending exemplars with timestamps before `end`, which are to be stored in the next block together with their
+    /// series.
     public func pending(before end: Int64) -> PendingExemplars {
         var pending = PendingExemplars(before: end, sequence: self.end)
         for entry in live where entry.isPending && entry.exemplar.timestamp < end {

@@ -46,7 +46,8 @@ enum OwnChunks {
             timestamps[$0 - 1] < timestamps[$0]
         }
         guard !isSorted else { return nil }
-        // Equal timestamps keep the order of the chunks. They have the same value anyway.
+        // Samples with equal timestamps stay in the order of their chunks. It does not matter which of them is kept,
+        // because they have the same value.
         let sorted = timestamps.indices.sorted { (timestamps[$0], $0) < (timestamps[$1], $1) }
         var order: [Int] = []
         order.reserveCapacity(sorted.count)

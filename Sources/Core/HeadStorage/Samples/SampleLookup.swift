@@ -13,7 +13,10 @@ struct SampleLookup {
         let window: Int64
     }
 
-    /// Identifies a chunk; chunks with equal fields have the same samples, unless samples were removed.
+    /// Identifies a chunk by its series, time range and sample count.
+    ///
+    /// Two chunks that agree in these fields have the same samples, unless samples were removed from the series in
+    /// between.
     typealias ChunkName = (series: UInt32, minTime: Int64, maxTime: Int64, count: Int)
 
     private struct Table {

@@ -61,7 +61,7 @@ public enum FileText {
         throw FileTextError(encoding: "UTF-16", offset: offset, byte: bytes[offset], line: line)
     }
 
-    /// Whether a unit of UTF-16 is zero or a surrogate without its other half.
+    /// Whether the UTF-16 code unit at `index` is zero or an unpaired surrogate.
     private static func isWrong(_ index: Int, in units: [UInt16]) -> Bool {
         let unit = units[index]
         if UTF16.isLeadSurrogate(unit) {

@@ -2,7 +2,8 @@ internal import Glibc
 
 /// Formats floats for responses, messages and labels.
 package enum FloatText {
-    /// The shortest exact decimal without an exponent: `100000`, `0.000001`, `NaN`, `+Inf`.
+    /// The shortest decimal that parses back to the same float, without an exponent: `100000`, `0.000001`, `NaN`,
+    /// `+Inf`.
     package static func plain(_ value: Double) -> String {
         if let special = special(value) { return special }
         // Most values in labels are small whole numbers. Format them as integers, which avoids the search for the
@@ -16,7 +17,8 @@ package enum FloatText {
         return digits.sign + digits.plain
     }
 
-    /// The shortest exact decimal, written with an exponent if the magnitude is below 1e-6 or at least 1e21.
+    /// The shortest decimal that parses back to the same float, written with an exponent if the magnitude is below 1e-6
+    /// or at least 1e21.
     ///
     /// The HTTP API uses this format.
     package static func api(_ value: Double) -> String {
@@ -26,8 +28,8 @@ package enum FloatText {
             + ((-6..<21).contains(digits.exponent) ? digits.plain : digits.scientific)
     }
 
-    /// The shortest exact decimal, written with an exponent if the magnitude is below 1e-4 or at least 1e6, like Go's
-    /// `%v` and `%g`.
+    /// The shortest decimal that parses back to the same float, written with an exponent if the magnitude is below 1e-4
+    /// or at least 1e6, like Go's `%v` and `%g`.
     package static func general(_ value: Double) -> String {
         if let special = special(value) { return special }
         let digits = Digits(value)
@@ -35,7 +37,8 @@ package enum FloatText {
             + ((-4..<6).contains(digits.exponent) ? digits.plain : digits.scientific)
     }
 
-    /// The shortest exact decimal that is recognisable as a float: `0.5`, `1.0`, `1e+06` (OpenMetrics).
+    /// The shortest decimal that parses back to the same float and does not look like an integer: `0.5`, `1.0`, `1e+06`
+    /// (OpenMetrics).
     package static func openMetrics(_ value: Double) -> String {
         if let special = special(value) { return special }
         let digits = Digits(value)

@@ -72,9 +72,10 @@ public struct LabelMatcher: Sendable, Hashable {
     /// Whether testing one value can take milliseconds.
     package var isCostly: Bool { expression?.needsEngine ?? false }
 
-    /// Returns a fast matcher that accepts only the values that have already passed this matcher.
+    /// Returns a fast matcher that looks values up in `passing` instead of testing them again.
     ///
-    /// - Parameter passing: The ``hash(of:)`` of each value that has passed, apart from the empty one.
+    /// - Parameter passing: The ``hash(of:)`` of each value that is known to pass this matcher. The empty value is
+    ///   added automatically if it matches.
     package func restricted(to passing: Set<Fingerprint>) -> LabelMatcher {
         var (matcher, passing) = (self, passing)
         if matchesEmpty { passing.insert(Self.hash(of: UnsafeBufferPointer(start: nil, count: 0))) }

@@ -36,7 +36,7 @@ struct PatternParser {
     private mutating func alternatives(
         foldsCase: Bool
     ) throws(NotUnderstood) -> [PatternShape] {
-        // A flag is valid to the end of its group, also after a `|`.
+        // A flag such as `(?i)` applies until the end of its group, including the alternatives after a `|`.
         var foldsCase = foldsCase
         var shapes = try sequence(&foldsCase)
         while next == UInt8(ascii: "|") {

@@ -17,7 +17,7 @@ extension Histogram.Buckets {
                 spans.append((.max, 0))
                 gap -= Int64(Int32.max)
             }
-            // Two indexes have at most 2 × `Int32.max` buckets between them, so the remaining gap fits.
+            // The remaining gap fits into `Int32`, because at most 2 × `Int32.max` buckets lie between two indexes.
             spans.append((Int32(gap), 1))
         }
         return spans

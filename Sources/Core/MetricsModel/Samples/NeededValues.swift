@@ -1,8 +1,8 @@
 /// Which float values a reader of samples needs.
 public enum NeededValues: Sendable, Hashable {
     case all
-    /// Only whether each value is a staleness marker, which is all that `count` needs.
+    /// The reader only needs to know whether each value is a staleness marker, as is the case for `count`.
     ///
-    /// Any other value may be returned as 0.
+    /// Every value that is not a marker may be returned as 0.
     case markers
 }

@@ -54,10 +54,10 @@ package struct SummaryUse: Sendable, Hashable {
         package static let resets = Needs(rawValue: 1)
         /// The second-to-last sample of each window, which `irate` and `idelta` need.
         package static let pairs = Needs(rawValue: 2)
-        /// The sum of the omitted samples, which the read returns as one extra sample if its fact is
-        /// ``SummaryFact/nothing``.
+        /// The sum of the omitted samples.
         ///
-        /// With this option, samples are omitted only from series whose sums are exact in any order of addition.
+        /// If the read asks for ``SummaryFact/nothing``, it returns this sum as one extra sample. With this option,
+        /// samples are omitted only from series whose sums are exact in any order of addition.
         package static let sums = Needs(rawValue: 4)
         /// The start timestamps; with this option, samples are omitted only where the start timestamp does not change.
         package static let starts = Needs(rawValue: 8)

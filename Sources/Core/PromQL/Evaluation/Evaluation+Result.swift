@@ -105,7 +105,7 @@ extension Evaluation {
         return try control.sorted(series) { $0.labels < $1.labels }
     }
 
-    /// The samples in the window of a range vector; for instant queries that return one.
+    /// The result of an instant query whose expression is a range vector: the samples of each series in the window.
     private func rangeResult(
         _ expression: Expression,
         _ grid: StepGrid

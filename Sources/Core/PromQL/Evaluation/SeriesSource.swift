@@ -105,7 +105,7 @@ extension SeriesSource {
         try read(index, into: &columns)
     }
 
-    /// By default a series' position is derived from its index and the number of series.
+    /// By default, the place of a series is derived from its index and the number of series.
     public func place(at index: Int) -> UInt64 { .place(of: index, in: count) }
 
     public func withKey(at index: Int, _ body: (UnsafeBufferPointer<UInt8>) -> Void) {

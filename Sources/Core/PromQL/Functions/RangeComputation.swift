@@ -8,7 +8,7 @@ enum RangeComputation: Sendable {
     case growth(isCounter: Bool, isRate: Bool)
     /// The difference between the last two samples; `irate` also handles resets and divides by time, unlike `idelta`.
     case lastGrowth(isRate: Bool)
-    /// The number of neighbouring samples that differ or decrease.
+    /// The number of pairs of neighbouring samples whose value changes (`changes`) or decreases (`resets`).
     case pairs(PairKind)
     /// The sum or mean of floats, or of histograms.
     case sum(isAverage: Bool)

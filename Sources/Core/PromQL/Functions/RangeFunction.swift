@@ -157,7 +157,10 @@ struct RangeFunction: Sendable {
         memory.annotations.add(Annotation(.possibleNonCounter(ByteString(name))), at: place)
     }
 
-    /// Whether ``noteNonCounter(_:of:_:)`` has to be called; false if all series share a name with a counter suffix.
+    /// Whether ``noteNonCounter(_:of:_:)`` has to be called for each series.
+    ///
+    /// The calls can be skipped if all series have the same metric name and that name has a counter suffix, unless the
+    /// feature `type-and-unit-labels` is on.
     func mayNoteNonCounters(in input: RangeInput) -> Bool {
         var isSuspect = true
         if input.hasOneName, input.source.count > 0, !features.contains(.typeAndUnitLabels) {

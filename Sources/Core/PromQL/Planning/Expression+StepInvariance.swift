@@ -1,5 +1,5 @@
 extension Expression {
-    /// Whether the result is the same at every step, because all selectors have `@`.
+    /// Whether the result is the same at every step, as it is for constants and for selectors with `@`.
     var isStepInvariant: Bool {
         switch self {
         case .number, .string: true

@@ -15,7 +15,7 @@ struct Births {
         var interval: Int64?
         var series: [Lifetime] = []
         var hiddenResets: HiddenResets?
-        /// The highest plausible sum of the first values of series that appear at the same time.
+        /// The highest sum of first values that still counts as new events, for series that appear at the same time.
         ///
         /// The limit applies to series that appear while the target is already being scraped.
         var highestBirth = 0.0
@@ -89,9 +89,11 @@ struct Births {
         }
     }
 
-    /// The end times of the long gaps in a series in which its counter was reset well before the next scrape.
+    /// Finds the long gaps in a series in which its counter was reset well before the next scrape, and returns the end
+    /// time of each gap.
     ///
-    /// The target was evidently running without being scraped, and its events before the reset are lost.
+    /// During such a gap the target was evidently running without being scraped, and its events before the reset are
+    /// lost.
     func unscrapedRestarts(of life: Lifetime, on target: Labels) -> [Int64] {
         life.interruptions.filter {
             $0.isLong && $0.isReset

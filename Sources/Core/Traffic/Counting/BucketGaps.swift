@@ -38,7 +38,7 @@ struct BucketGaps {
             && bucket.lastMarker <= life.span.upperBound
     }
 
-    /// Whether a warning is needed because the count stops before the time span `lag`.
+    /// Whether to warn that the events in the time span `lag` are left out of the count.
     ///
     /// - Parameter lag: The time span at the end of the histogram's samples in which only some of its buckets have
     ///   samples.

@@ -75,7 +75,7 @@ struct CounterReading {
         joinReplicas()
     }
 
-    /// Reads the part of an instrument that counts all its events, which for a classic histogram is the highest bucket.
+    /// Reads the series that counts all events of an instrument; for a classic histogram, this is the highest bucket.
     mutating func readTotal(of instrument: Instrument, within range: TimeRange) throws {
         try read(
             instrument.parts[instrument.parts.count - 1].replicas,

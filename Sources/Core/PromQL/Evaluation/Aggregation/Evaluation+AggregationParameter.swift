@@ -66,7 +66,8 @@ extension Evaluation {
         case .quantile: place = node.sourceRange.pointing(to: node.expression)
         case .topK, .bottomK:
             place = node.sourceRange
-            // Histograms cause no annotation at steps at which the aggregation selects nothing.
+            // Ignored histograms are reported only at steps where `k` is at least 1, because the aggregation selects
+            // nothing at the other steps.
             isIgnored = { column in
                 column.hasHistograms
                     && column.steps.contains {

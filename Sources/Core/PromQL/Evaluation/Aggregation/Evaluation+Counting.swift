@@ -51,7 +51,7 @@ extension Evaluation {
 }
 
 extension EvaluationMemory {
-    /// Counts for each step the samples that an instant selector looked at in the current series.
+    /// Adds the samples that an instant selector used from the current series to the per-step statistics.
     func countSteps(lookingAt end: (Int) -> Int64) {
         guard stepCounts != nil else { return }
         countRead(end)

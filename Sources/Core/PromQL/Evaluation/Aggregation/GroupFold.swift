@@ -306,7 +306,8 @@ struct VarianceFold: GroupFold {
         }
     }
 
-    /// Combines the sums of two parts (Chan, Golub, LeVeque: Updating formulae, 1979).
+    /// Merges the variance state of `count` slots of `other` into this fold (Chan, Golub, LeVeque: Updating formulae,
+    /// 1979).
     mutating func merge(_ other: VarianceFold, from otherSlot: Int, count: Int, at slot: Int) {
         for index in 0..<count where other.counts[otherSlot + index] > 0 {
             let place = slot + index

@@ -7,7 +7,8 @@ extension LabelProjection {
         self.init(grouping: matching.labels, isWithout: !matching.isOn)
     }
 
-    /// The labels of the results of one-to-one matching: those of `on`, or all except those of `ignoring`.
+    /// The labels that the results of one-to-one matching keep: the labels listed in `on`, or all except the labels
+    /// listed in `ignoring`.
     init(onlyMatching matching: VectorMatching) {
         let names = LabelNameSet(matching.labels)
         if matching.isOn { self.init(keeping: names) } else { self.init(dropping: names) }

@@ -59,7 +59,7 @@ final class SpanFold<Fold: GroupFold>: Sendable {
         try budget.charge(0, extraSize: part.histogramSize)
     }
 
-    /// Charges for the slots and labels of groups, and for the floats of their results.
+    /// Charges the budget for `count` groups: for their slots, their labels and the floats of their results.
     private func charge(groups count: Int, labelSize: Int) throws(EvaluationError) {
         try budget.charge(
             count * stepCount,

@@ -8,8 +8,8 @@ extension Evaluation {
         guard let index = plan.infoIndex[call.sourceRange] else {
             preconditionFailure("call at \(call.sourceRange) was not planned")
         }
-        // This stream yields the sample timestamps in ms instead of the values. They are needed because, if several
-        // info series match, the one with the newest sample is used.
+        // This stream yields the timestamps of the samples, in ms, instead of their values. If several info series
+        // match, the timestamps decide: the series with the newest sample is used.
         let stream = SelectorStream(
             sources[index],
             request.shift,

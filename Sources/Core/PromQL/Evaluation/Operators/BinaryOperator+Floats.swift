@@ -33,7 +33,9 @@ extension BinaryOperator {
         }
     }
 
-    /// The value of an element after arithmetic or a comparison; absent if the comparison removes the element.
+    /// The value of an element after arithmetic or a comparison.
+    ///
+    /// A comparison without `bool` returns `kept` if it holds, and otherwise the marker for absent values.
     func element(_ left: Double, _ right: Double, returnsBool: Bool, kept: Double) -> Double {
         if isComparison, !returnsBool { return holds(left, right) ? kept : .absent }
         return apply(left, right)

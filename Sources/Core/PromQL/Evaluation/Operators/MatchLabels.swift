@@ -80,8 +80,8 @@ struct MatchLabels {
                 if order == 0 {
                     key.append(contentsOf: one[begin.position..<partner.position])
                 } else {
-                    // The labels have no `wanted`. Move the cursor back, because a later call may have to copy the
-                    // label that was just read.
+                    // The "one" side has no label named `wanted`. Move the cursor back, because a later call may have
+                    // to copy the label that was just read.
                     partner = begin
                 }
                 return

@@ -113,7 +113,7 @@ private final class MemoryPool: Sendable {
         return memory
     }
 
-    /// Adds the counts for each step.
+    /// Adds the per-step sample counts of all threads to `counts`.
     ///
     /// Every ``EvaluationMemory`` must have been returned to the pool.
     func addStepCounts(to counts: inout StepCounts) {

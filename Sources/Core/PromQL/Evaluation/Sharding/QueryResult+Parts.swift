@@ -1,6 +1,6 @@
 package import MetricsModel
 
-/// Encodes the result of some steps of a range query, without its timings.
+/// Encodes the result that a querier has computed for a subset of a range query's steps; the timings are omitted.
 extension QueryResult: PartCodable {
     package func write(to writer: inout PartWriter) {
         guard case .matrix(let series) = value else {

@@ -52,7 +52,8 @@ struct DeltaWindow {
     /// Whether a new sender that started at `birth` has replaced the sender of this window's samples.
     ///
     /// That is the case if the new sender started after the old sender's last sample, and the old sender's next sample
-    /// was due by `time`.
+    /// was due by `time`. A short overlap of the two senders is also accepted if the old sender has stopped by the end
+    /// of the window.
     func isReplaced(bySenderBornAt birth: Int64, before time: Int64) -> Bool {
         guard birth > start, let length = lastInterval?.seconds else { return false }
         // In a rollout the new sender starts shortly before the old one stops. Accept such an overlap only if the old

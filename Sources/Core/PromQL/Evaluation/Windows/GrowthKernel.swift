@@ -122,8 +122,8 @@ struct Extrapolation: Sendable {
         self.toEnd = toEnd
         divisor = isRate ? range : 1
         // If a window edge is at least 1.1 average sample intervals away from the nearest sample, extrapolation covers
-        // only half an interval on that side. Usually both edges are clearly nearer than that. This test detects that
-        // case without a division, and skips the exact checks.
+        // only half an interval on that side. Usually both edges are clearly nearer than that. This condition is then
+        // false, which saves the division in the exact checks below.
         if max(toStart, toEnd) * Double(count - 1) >= sampled * 1.0999 {
             let average = sampled / Double(count - 1)
             let threshold = average * 1.1

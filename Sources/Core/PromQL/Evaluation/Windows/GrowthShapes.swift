@@ -36,9 +36,9 @@ final class GrowthShapes: Sendable {
     ///
     /// Beyond it, no more shapes are cached, and series without a shape are computed individually.
     private static let maximumSize = 16 << 20
-    /// Until this many shapes are cached, a shape is built the first time that its timestamps occur.
+    /// The number of cached shapes up to which a shape is built for every new list of timestamps.
     ///
-    /// After that, a shape is built only for timestamps that have occurred before.
+    /// Once the cache has this many shapes, a shape is built only for timestamps that have occurred before.
     private static let eagerCount = 128
     /// The maximum number of hashes in `seen`, which remembers the timestamps that have occurred once.
     private static let maximumSeen = 4096

@@ -167,9 +167,9 @@ struct MixedWindows {
         }
         let values = samples.values
         let times = samples.histograms.timestamps
-        // Returns the correction to `count` for a histogram that follows a float. That pair always counts as 1. But the
-        // histogram was already compared with the previous histogram, which is not its neighbour, so that result is
-        // subtracted.
+        // Returns the amount to add to `count` for the histogram at `index`, which directly follows a float. That pair
+        // always counts as 1. However, `count` already includes the comparison of this histogram with the previous
+        // histogram. The two are not neighbours, so that result is subtracted.
         func countBehindFloat(_ index: Int) -> Int {
             guard index > histogram.lowerBound else { return 1 }
             let pair = index - 1..<index + 1

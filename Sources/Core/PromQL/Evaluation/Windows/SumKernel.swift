@@ -14,7 +14,9 @@ internal import MetricsModel
 struct SumKernel: WindowKernel {
     let isAverage: Bool
     private var series: FloatSeries
-    /// Windows that end before this time, in milliseconds, are split at the same point as the previous window.
+    /// The time in milliseconds at which the split point has to move.
+    ///
+    /// A window that ends before this time is split at the same point as the previous window.
     private var nextBorder = Int64.min
     /// `suffixes[i]` is the sum from sample `suffixStart + i` up to the split point.
     private var suffixes: [Part] = []

@@ -19,7 +19,7 @@ enum PrettyText {
     }
 
     private static func subquery(_ expression: Expression, _ level: Int) -> String {
-        // A subquery that fits on one line is not indented, as in Prometheus.
+        // As in Prometheus, a subquery that fits on one line is printed without indentation.
         if let line = line(expression) { return line }
         guard case .subquery(let subquery) = expression else { return "" }
         return text(subquery.expression, level: level) + CanonicalText.suffix(subquery)
