@@ -99,9 +99,9 @@ package struct KnownIngesters: Sendable, Equatable {
         }
     }
 
-    /// Notes that the database has recorded the lost registrations, so that a reused epoch is not reported again.
+    /// Updates the entries whose epoch the database has reused, so that their loss is not reported again.
     ///
-    /// `members` are the ring members that were passed to ``lost(epochs:members:)``.
+    /// Call it after the database has recorded the result of ``lost(epochs:members:)``, and pass the same `members`.
     package mutating func noteListed(_ members: [RingMember]) {
         for row in members where entries[row.instance]?.isReused(by: row) == true {
             entries[row.instance]?.logID = row.logID

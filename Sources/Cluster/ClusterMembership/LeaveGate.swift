@@ -53,7 +53,8 @@ package struct LeaveGate: Sendable {
     /// called.
     ///
     /// - Parameters:
-    ///   - participant: The ingester; if it has nothing to flush and the store fails, it leaves without waiting.
+    ///   - participant: The ingester. If a call to the store fails and the ingester has nothing to flush, it leaves
+    ///     without waiting.
     ///   - leave: A closure that has to mark the ingester as leaving on the ring.
     func pass(_ participant: any RingParticipant, leave: () -> Void) async {
         let deadline = clock.uptime + settings.leaveTimeout.milliseconds

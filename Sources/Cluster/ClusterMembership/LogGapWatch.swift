@@ -98,8 +98,8 @@ package final class LogGapWatch: CallAdmission {
 
     package func admit(_ request: SelectRequest) throws(IngesterError) {
         let (now, repair) = (clock.uptime, state.withLock { $0.repair })
-        // Until the log has been compared with the ring, it may be an outdated copy. So treat the samples from before
-        // it was opened as missing.
+        // Until the log has been compared with this ingester's row in the ring, the log may be an outdated copy. So
+        // assume that samples which arrived before the log was opened may be missing.
         let unchecked = repair.knowsPredecessor ? nil : now - openedAt
         guard let age = repair.lastMissingAge(at: now) ?? unchecked else { return }
         // A sample's timestamp may be up to this far in the future when the sample arrives.
@@ -124,10 +124,10 @@ package final class LogGapWatch: CallAdmission {
         feed.yield((ring.members, ring.countsByZone))
     }
 
-    /// Returns whether the ingester may accept writes before it has registered, and if so prepares for these writes.
+    /// Returns whether the ingester may accept writes before it has registered.
     ///
-    /// The ingester may do so if its row in the last known ring already accepts writes, and has the same address and
-    /// log ID.
+    /// It may do so if its row in the last known ring accepts writes, and has the same address and log ID. In that
+    /// case, the ingester also takes the name of its cluster from that row.
     func resume(at address: String) -> Bool {
         state.withLock { state in
             guard let row = state.row, row.state.takesWrites, row.address == address,

@@ -189,8 +189,8 @@ package final class MemberLifecycle: Sendable {
         where runState.membership.phase == .unregistering
             && (!runState.needsStore || gaps.waitsForName)
             && !control.wantsStop:
-            // An ingester with nothing to flush does not wait for the store. Its row, if any, remains as it would
-            // after a crash.
+            // A stopping ingester with nothing to flush does not wait for an unavailable store to remove its row. The
+            // row, if there is one, stays on the ring as it would after a crash.
             runState.passage = .before
             return [.unregistered]
         case .event(let event): return [event]

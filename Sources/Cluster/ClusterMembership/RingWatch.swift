@@ -231,7 +231,8 @@ package final class RingWatch: IngesterDirectory {
             work.saved = copy
             guard copy.settings == settings.shared else { return }
             work.observed.takePast(of: copy, wallClock: clock.wallClock)
-            // Mark the restored ring as old enough that each query tries to refresh it.
+            // Give the restored ring an age of `propagationDelay`. It then counts as outdated, so each query tries to
+            // refresh it.
             _ = take(
                 copy.members(heartbeatTimeout: settings.heartbeatTimeout.milliseconds),
                 by: &work.observed,

@@ -1,7 +1,7 @@
 /// Decides when a process may write, and how long its queries may rely on tenant shards.
 ///
 /// Once per interval, in a *round*, the process compares its shard sizes with those of the other processes. Its queries
-/// rely on the result for two intervals, and after that they go to all ingesters.
+/// rely on the result for two intervals. If no new round succeeds in that time, they go to all ingesters.
 ///
 /// A process whose sizes differ from the others' waits two intervals before it writes. By then, every querier has
 /// either noticed the difference or lacks a valid comparison, and in both cases it queries all ingesters.
@@ -15,7 +15,8 @@ package struct ShardRounds {
     package private(set) var mayWrite = false
     /// The uptime until which queries may rely on tenant shards.
     ///
-    /// Until then, no process can write with different shard sizes without this process having noticed.
+    /// If another process begins to write with different shard sizes before then, this process will already know about
+    /// it.
     package private(set) var trustedUntil = Int64.min
     /// Milliseconds between two rounds.
     private let interval: Int64

@@ -75,10 +75,10 @@ package final class TenantShards: Sendable {
         return "\(usual)-\(hash)"
     }
 
-    /// Returns whether a writing process uses shard sizes that this process has not had recently.
+    /// Returns whether another process writes with shard sizes that this process has not used recently.
     ///
-    /// If so, queries ask all ingesters until the samples written meanwhile are in blocks, or until this process has
-    /// the same sizes.
+    /// If so, queries ask all ingesters until the samples written with those sizes are in blocks, or until this process
+    /// has adopted the same sizes.
     ///
     /// - Parameter others: The ``digest`` of each writing process.
     package func compare(with others: [String]) -> Bool {

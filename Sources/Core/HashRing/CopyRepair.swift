@@ -41,7 +41,7 @@ package struct CopyRepair: Sendable {
 
     /// The cooldown between two flushes for the same cause, so that a flapping member does not cause constant flushes.
     package static let pause: Int64 = 15 * 60_000
-    /// The minimum time for which writes to a member must have failed, if its reconnection is to cause an early flush.
+    /// A member's reconnection causes an early flush only if writes to the member had failed for at least this long.
     private static let shortestDisconnection: Int64 = 15_000
 
     private let instance: String
@@ -87,8 +87,8 @@ package struct CopyRepair: Sendable {
         lastFlushes = lastFlushes.filter { now - $0.value < Self.pause }
         if let unstoredAge { needs = needs.filter { $0.value.upperBound >= now - unstoredAge } }
         let due = needs.filter { $0.value.lowerBound <= now }.keys
-        // Flush only if a due cause is not in its cooldown, and if this ingester has finished its replay, during which
-        // it cannot flush.
+        // Flush only if at least one due cause is past its cooldown. Also wait until this ingester accepts reads,
+        // because it cannot flush while it replays its log.
         guard due.contains(where: { lastFlushes[$0] == nil }),
             members.contains(where: { $0.member.instance == instance && $0.member.state.takesReads }
             )

@@ -77,8 +77,7 @@ public struct GapRepair: Sendable {
         return LogGap(startAge: now - times.lowerBound, endAge: now - times.upperBound)
     }
 
-    /// The minimum time since the member accepted the last of the samples that its log has lost; nil if the log is
-    /// complete.
+    /// A lower bound on the age of the newest write that the member's log has lost; nil if the log is complete.
     public func lastMissingAge(at now: Int64) -> Int64? {
         isLogComplete ? nil : (gap(at: now)?.endAge ?? 0) - writeMargin
     }

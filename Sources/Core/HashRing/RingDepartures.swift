@@ -11,9 +11,9 @@ public struct RingDepartures: Sendable {
     private var present: Set<Name> = []
     /// For each member that has left and not returned, the time in milliseconds at which it was first missing.
     private var departed: [Name: Int64] = [:]
-    /// The time of the latest departure that is not in `departed`.
+    /// The time of the latest departure that is not recorded in `departed`.
     ///
-    /// It also covers all departures before the first read of the ring.
+    /// Departures before the first read of the ring are unknown, so that read sets the value to its own time.
     private var unnamed = Int64.max
     private var isFirst = true
 

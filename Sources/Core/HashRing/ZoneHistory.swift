@@ -59,10 +59,11 @@ public struct ZoneHistory: Sendable {
         members.allSatisfy { max($0.zoneAge ?? .max, $0.registeredAge ?? 0) - age < beginning }
     }
 
-    /// Whether all members have flushed the samples that they accepted until ``margin`` after a change of the zones.
+    /// Whether all members have flushed every sample that they accepted before the zones changed, or up to ``margin``
+    /// later.
     ///
-    /// The change is `time` milliseconds old. A member also passes if its oldest unflushed write is less than
-    /// ``beginning`` milliseconds old.
+    /// The zones changed `time` milliseconds ago. A member also counts as flushed if its oldest unflushed write is less
+    /// than ``beginning`` milliseconds old.
     private static func haveStored(_ members: [RingMember], for time: Int64) -> Bool {
         members.allSatisfy {
             $0.unstoredAge ?? $0.formerUnstoredAge ?? .max < max(time - margin, beginning)

@@ -40,7 +40,8 @@ package struct BucketState: Sendable, Equatable {
     /// Checks that a process configured with `bucket` can read the moved blocks, usually with one small request.
     ///
     /// The check looks for the object of ``movedBlock``. If that object exists, the bucket is accepted even under
-    /// another name, because the objects may have been copied to it.
+    /// another name, because the objects may have been copied to it. If the object is missing and the bucket has
+    /// another name, the call throws.
     ///
     /// If the object is missing from a bucket with the expected name, it may simply be lost, which is not an error
     /// here. The call then throws only if ``ObjectKeys/ownerMark`` and ``ObjectKeys/sweepMark`` are missing too,

@@ -235,7 +235,7 @@ package struct RetiredObject: Sendable, Equatable {
     /// The object keys of the live blocks of the same tenant whose time ranges overlap that of the retired block.
     package var successors: [String]
 
-    /// The largest number of successors that are recorded.
+    /// The maximum number of ``successors`` that are recorded for one object.
     package static let maximumSuccessors = 64
 
     package init(key: String, successors: [String]) {

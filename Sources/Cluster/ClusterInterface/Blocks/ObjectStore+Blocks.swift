@@ -3,7 +3,7 @@ package import MetricsModel
 extension ObjectStore {
     /// The maximum number of in-flight requests for one read.
     private static var maximumRequests: Int { 64 }
-    /// A read starts no further request while at least this many of its bytes are in flight.
+    /// The in-flight limit of one read, in bytes; no further request starts while the limit is reached.
     private static var maximumInFlight: Int { 32 << 20 }
 
     /// Reads byte ranges of blocks that are in this bucket, and returns them in the form of ``BlockStore/read(_:)``.

@@ -106,7 +106,8 @@ public struct DeletionRules: Sendable {
 
     /// Whether a rule applies in `place`.
     ///
-    /// A rule applies to samples in memory only until the ingesters have flushed for its deletion request.
+    /// In memory, a rule applies only while its deletion request is pending. In a block, a rule applies if its number
+    /// is higher than the block's ``BlockRecord/deletionsSeen``.
     private static func holds(_ rule: Rule, _ place: Place) -> Bool {
         switch place {
         case .memory: rule.phase == .ordered

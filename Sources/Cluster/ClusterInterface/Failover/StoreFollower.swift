@@ -209,17 +209,17 @@ public final class StoreFollower: Sendable {
     private func mustGiveUp(_ ingester: StoreStatus.Unchecked, at now: Int64) -> Bool {
         let isOverdue = now - ingester.since >= timeout
         if ingester.wentBack { return ingester.cannotTell || isOverdue }
-        // A standby was promoted if `isDoubtful` is set, but no commit is known to be lost. Keep waiting for the
-        // ingester while it may still return, instead of recording a data loss: most failovers lose nothing, and
-        // queries are delayed only briefly.
+        // No commit is known to be lost at this point; `isDoubtful` means only that a standby was promoted. Keep
+        // waiting while the ingester may still return and check the catalog, instead of recording a data loss. Most
+        // failovers lose nothing, and queries are delayed only briefly.
         return ingester.isDoubtful && (ingester.cannotTell || isOverdue && ingester.hasLeftRing)
     }
 
-    /// Records a data loss for the samples that an ingester may have flushed, and removes it from the ring if it is
-    /// dead.
+    /// Records a data loss for the samples that an ingester may have flushed, and removes the ingester from the ring if
+    /// it is dead.
     ///
-    /// A rolled-back ring may list ingesters that have since left permanently. Two such ingesters would make every
-    /// query fail, and the usual removal refuses to remove one of them while the other is listed. So they must be
+    /// After a database rollback, the ring may list ingesters that have left permanently. Two such ingesters would make
+    /// every query fail, and the usual removal refuses to remove one of them while the other is listed. So they must be
     /// removed here.
     ///
     /// For a dead ingester, the recorded loss also covers all samples that it may have held according to its row in the

@@ -70,10 +70,10 @@ public struct ReadSet: Sendable {
     ///
     /// It is the write quorum minus one, so a query still reads at least one copy of each acknowledged sample.
     public var tolerated: Int
-    /// The last time at which an ingester that is not in this set may have left the ring, in milliseconds since the
-    /// Unix epoch.
+    /// The latest time at which an ingester outside this set may have left the ring, in milliseconds since the Unix
+    /// epoch.
     ///
-    /// An ingester that leaves has flushed all its samples. The value is `Int64.min` if ingesters never leave.
+    /// An ingester flushes all its samples before it leaves. The value is `Int64.min` if ingesters never leave.
     public var knownSince: Int64
 
     public init(

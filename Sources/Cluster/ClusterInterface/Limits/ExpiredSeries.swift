@@ -8,7 +8,8 @@ package struct ExpiredSeries: Sendable {
     private let isExpired: [Bool]
 
     init(rules: [RetentionRule], isExpired: [Bool]) {
-        // Trailing rules with the same outcome as the default have no effect, so they must not change the digest.
+        // Drop the rules at the end of the list whose outcome equals that for series without a rule. They do not change
+        // which series are expired, so they must not change ``digest``.
         let rest = isExpired[rules.count]
         let count = (isExpired.lastIndex { $0 != rest } ?? -1) + 1
         self.rules = rules[..<count]

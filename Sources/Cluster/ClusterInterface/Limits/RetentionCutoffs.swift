@@ -60,7 +60,9 @@ package struct RetentionCutoffs: Sendable {
         )
     }
 
-    /// A copy without the earliest cutoff, for a caller that reads no samples before that cutoff anyway.
+    /// A copy in which the earliest cutoff is replaced by `Int64.min`, so that it hides no samples.
+    ///
+    /// It is meant for a caller that reads no samples before that cutoff anyway.
     var withoutEarliest: RetentionCutoffs {
         let earliest = times.min()
         return RetentionCutoffs(rules: rules, times: times.map { $0 == earliest ? .min : $0 })

@@ -12,7 +12,7 @@ public struct RingShare: Sendable, Equatable {
     /// The number of zones that these ingesters are in.
     public var zoneCount: Int
 
-    /// By default, the share of a single ingester, which has all series.
+    /// Creates a share; the default arguments describe a single ingester that holds all series.
     public init(ingesterCount: Int = 1, replicationFactor: Int = 1, zoneCount: Int = 1) {
         self.ingesterCount = ingesterCount
         self.replicationFactor = replicationFactor

@@ -27,7 +27,7 @@ public protocol LeaseStore: Sendable {
     func releaseLease(_ lease: Lease) async throws
 }
 
-/// The right to do one thing for one tenant, for a while.
+/// The exclusive right to do a job for one tenant, for a limited time.
 public struct Lease: Sendable, Hashable {
     public var tenant: TenantID
     public var name: String

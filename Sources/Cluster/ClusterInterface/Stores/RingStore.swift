@@ -26,7 +26,8 @@ public protocol RingStore: Sendable {
 
     /// Removes the member's row if it still has the same epoch.
     ///
-    /// The store also records the number up to which no deletion request is pending. If the instance returns, it has
+    /// The store also records which deletion requests have been flushed: it saves the number of the oldest pending
+    /// request minus one, or the number of the newest request if none is pending. If the instance returns, it has
     /// missed the requests with higher numbers.
     func unregister(_ member: RingMember) async throws
 

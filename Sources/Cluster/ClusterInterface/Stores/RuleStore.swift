@@ -42,7 +42,8 @@ public protocol RuleStore: LeaseStore {
     /// - Parameter tenant: nil for the groups of all tenants.
     func ruleStates(of tenant: TenantID?) async throws -> [RuleStateRow]
 
-    /// Reads as many saved states of all tenants as fit into `totalSize` bytes, and prefers the shortest documents.
+    /// Reads the saved evaluation states of all tenants, choosing the smallest until no more fit into `totalSize`
+    /// bytes.
     func ruleStates(totalSize: Int) async throws -> [RuleStateRow]
 
     /// Replaces the saved evaluation state of a group.

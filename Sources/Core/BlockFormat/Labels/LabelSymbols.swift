@@ -117,7 +117,8 @@ struct LabelSymbols: Sendable {
                 last = list.count
                 indexes[bytes] = last
                 list.append(bytes)
-                // Count the bytes only once, because the list and the dictionary share them.
+                // Count the value's bytes once, although both `list` and `indexes` hold it, because they share its
+                // storage.
                 size += bytes.count + 96
             }
             return last

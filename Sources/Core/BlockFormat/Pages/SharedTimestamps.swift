@@ -3,7 +3,7 @@
 /// The series of one scrape share their timestamp columns, so there are few distinct columns. Copying a decoded column
 /// takes a tenth of the time that decoding it takes.
 struct SharedTimestamps: @unchecked Sendable {
-    /// A column in use.
+    /// The usage of one timestamp column by the selected series.
     private struct Column: Sendable {
         var uses: Int32 = 0
         /// The number of timestamps, according to the last series that uses the column.

@@ -1,6 +1,6 @@
 package import MetricsModel
 
-/// Finds the matching series of some label pages that are present at the end of a time range, in order to count them.
+/// Finds the series in some label pages that match a selector and are present at the end of a time range, for counting.
 ///
 /// It does no IO itself: supply the ``neededPages`` until that property is nil. It builds labels once for each
 /// aggregation group, not for each series. It reads the samples of a series only if the series' summary (see

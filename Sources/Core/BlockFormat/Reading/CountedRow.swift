@@ -8,7 +8,7 @@ package struct CountedRow: Sendable {
     package var fingerprint: Fingerprint
     /// The number of the series' group, or ``stale``.
     package var group: UInt32
-    /// The sample's age in milliseconds, stored as its bitwise complement if it is only an upper bound.
+    /// The sample's age in milliseconds; if only an upper bound is known, the bitwise complement of that bound.
     private var age: Int32
 
     /// - Parameter age: Milliseconds from the sample to the last time of the range; not negative.

@@ -109,7 +109,8 @@ package struct BlockSummaries: Sendable {
         let count = position.times.omitted.count
         omitted.append(contentsOf: position.times.omitted)
         guard count > 0, let column = Self.column(of: fact, position.kind) else { return }
-        // Decode the column for `fact` onto the end of `columns.values`, to avoid a temporary array.
+        // To avoid a temporary array, append the summary column for `fact` to `columns.values`. The code below consumes
+        // these extra values.
         let (end, first) = (columns.values.count, omitted.count - count)
         try decode(column: column, of: position, count: count, into: &columns.values)
         guard fact == .changes || fact == .resets else {

@@ -32,8 +32,8 @@ struct ColumnSummarizer {
         _ omitted: inout [OmittedSamples]
     ) throws(ChunkError) {
         let (start, count) = (values.count, known?.count ?? timestamps.count - values.count)
-        // Try to decode only the kept values. If a column never decreases, the samples between them contain no reset,
-        // minimum or maximum.
+        // Try to decode only the kept values. For resets, minima and maxima this is enough only if the column never
+        // decreases, because the omitted samples then cannot change the result.
         var hasOnlyKept = false
         if !addsUp, fact != .changes {
             let needsRising = (fact ?? .nothing) != .nothing

@@ -14,7 +14,8 @@ package final class KeptTimes: Sendable {
     private let ranges: [TimeRange]
 
     /// - Parameters:
-    ///   - edges: For each range selector window of the query, its last timestamp and the last timestamp before it.
+    ///   - edges: Two timestamps for each window of the query's range selector: the last one before the window, and the
+    ///     last one in the window.
     ///   - whole: A time range in which no sample may be omitted, because other samples will be merged into it or some
     ///     of its samples will be hidden.
     package init(edges: [Int64], whole: TimeRange, needs: SummaryUse.Needs, omitsFloats: Bool) {
@@ -40,8 +41,8 @@ package final class KeptTimes: Sendable {
 
     /// Determines which samples of a column to keep, and writes their index ranges into `found`.
     ///
-    /// The first sample and the last three are always kept. If the last sample is a staleness marker, this leaves the
-    /// two values before it.
+    /// The first sample and the last three are always kept. So the last two real values are kept even if the column
+    /// ends with a staleness marker.
     ///
     /// - Returns: The number of ranges; at least two samples lie between neighbouring ranges.
     func find(

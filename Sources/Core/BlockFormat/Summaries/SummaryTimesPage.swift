@@ -130,7 +130,7 @@ final class SummaryTimesPage: @unchecked Sendable {
     }
 }
 
-/// The timestamps of a summary; valid as long as their page.
+/// The timestamps of a summary, which are valid only as long as their ``SummaryTimesPage`` exists.
 struct SummaryTimes {
     let slot: SummarySlot
     /// The total number of samples, both kept and omitted.

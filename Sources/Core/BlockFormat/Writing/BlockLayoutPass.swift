@@ -17,7 +17,9 @@ struct BlockLayoutPass {
     private var metadata = MetadataPageWriter()
     /// The writer of summaries; the caller adds either all series to it or none.
     var summaries = SummaryWriter()
-    /// Maps the first arena column of each timestamp list that has been written to that column's number in the block.
+    /// For each timestamp list that has been written, the number of its first column in the block.
+    ///
+    /// The key is the index of the same column in the builder's ``ColumnArena``.
     private var placedTimestamps: [Int: Int] = [:]
     private var timestampColumnCount = 0
     private var rowCount = 0

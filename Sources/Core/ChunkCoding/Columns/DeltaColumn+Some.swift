@@ -20,7 +20,7 @@ extension DeltaColumn {
         try withUnsafeTemporaryAllocation(of: Int64.self, capacity: IntegerFrames.frameCount) {
             (memory) throws(ChunkError) in
             guard let memory = memory.baseAddress else { return false }
-            // `signs` turns negative as soon as any difference may be negative.
+            // `signs` collects sign bits with a bitwise OR, so it is negative if the integers may decrease anywhere.
             var signs: Int64 = order == .first ? 0 : -1
             var wanted = WantedIntegers(indexes, areSums: order == .first, into: out)
             if order == .first, count > 0 {
@@ -73,7 +73,7 @@ private struct WantedIntegers {
         self.out = out
     }
 
-    /// Reads a frame that is unpacked.
+    /// Extracts the wanted integers from a frame that has already been unpacked.
     @inline(__always)
     mutating func take(from numbers: UnsafePointer<Int64>, count: Int) {
         var (added, sum): (Int, Int64) = (0, 0)
@@ -86,7 +86,10 @@ private struct WantedIntegers {
         }
     }
 
-    /// Reads a packed or unpacked frame through two closures, which are called with ascending indexes in the frame.
+    /// Extracts the wanted integers from a packed or unpacked frame.
+    ///
+    /// `number` returns the frame's number at an index, and `sumBefore` returns the sum of the numbers before an index.
+    /// Both are called with ascending indexes.
     @inline(__always)
     mutating func take(count: Int, number: (Int) -> Int64, sumBefore: (Int) -> Int64) {
         let end = start &+ count

@@ -21,7 +21,8 @@ struct OutlierPlan {
         highest: Int64,
         outliersAreHigh: Bool
     ) {
-        // `needing[w]` counts the numbers whose distance from the dense end of the range needs exactly w bits.
+        // `needing[w]` counts the numbers that need exactly w bits. Each number is measured from the lowest number if
+        // the outliers are high, and otherwise from the highest.
         var needing = InlineArray<65, UInt8>(repeating: 0)
         for index in 0..<count {
             let distance = outliersAreHigh ? values[index] &- lowest : highest &- values[index]

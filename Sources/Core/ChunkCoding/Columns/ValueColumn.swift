@@ -191,7 +191,7 @@ public enum ValueColumn {
     /// example, the staleness marker of a series that has ended.
     ///
     /// - Parameter ifRising: If true, the call succeeds only if the encoding proves that the values never decrease. The
-    ///   column's last value is exempt from this check if it is stored as an exception.
+    ///   column's last value may still be lower if it is stored separately, in ``ValueExceptions``.
     package static func decodeQuickly(
         _ bytes: Span<UInt8>,
         count: Int,
