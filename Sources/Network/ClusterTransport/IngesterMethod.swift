@@ -48,10 +48,10 @@ enum IngesterMethod: String, CaseIterable {
     case logStamp = "LogStamp"
     /// Takes a ``SelectMessage`` whose `label` names another ingester that has missed writes; returns an empty list.
     case missedWrites = "MissedWrites"
-    /// Takes a ``SelectMessage`` whose `label` holds one line of sender information for each series.
+    /// Exchanges information about the senders that write each series.
     ///
-    /// The ingester stores the new lines, and returns a list of the lines that they replace; see
-    /// ``IngesterClient/exchangeSenders(_:of:)``.
+    /// Takes a ``SelectMessage`` whose `label` holds one line of this information for each series. The ingester stores
+    /// the new lines, and returns a list of the lines that they replace; see ``IngesterClient/exchangeSenders(_:of:)``.
     case senders = "Senders"
 
     private static let service = "/engram.Ingester/"
@@ -67,7 +67,7 @@ enum IngesterMethod: String, CaseIterable {
     /// The name of the method's trace spans on client and server, following the gRPC convention.
     var spanName: String { String(path.dropFirst()) }
 
-    /// Whether queries rely on the response covering all samples that the ingester has accepted.
+    /// Whether queries assume that the method's response includes every matching sample that the ingester has accepted.
     ///
     /// An ingester refuses such a call if it may have lost some of the selected samples.
     var readsSamples: Bool {

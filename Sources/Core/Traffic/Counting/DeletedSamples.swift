@@ -21,8 +21,9 @@ package struct DeletedSamples: Sendable {
 
     /// Whether the deletion may have affected series that match any of the `wanted` selectors.
     ///
-    /// The test is conservative. It returns false only if every wanted selector has an equality matcher that
-    /// contradicts the deletion's selector, for each selector of the deletion.
+    /// The test is conservative. It compares each wanted selector with each selector of the deletion, and returns false
+    /// only if all pairs conflict. A pair conflicts if the wanted selector requires a label value with `=`, and the
+    /// deletion's selector rejects that value.
     package func mayConcern(
         _ wanted: [[LabelMatcher]],
         check: () throws -> Void

@@ -75,8 +75,9 @@ struct HiddenResets {
             || scraped.length(within: gap.span) > 0
     }
 
-    /// The times at which this counter may have been reset unnoticed: its value is low and does not fall, although
-    /// another counter of the target falls.
+    /// Returns the times at which the counter with the samples `points` may have been reset unnoticed.
+    ///
+    /// At these times another counter of the target falls, while this counter has a low value and does not fall.
     func missingDecreases(in points: [CounterReading.Point]) -> [Int64] {
         guard !resetTimes.isEmpty else { return [] }
         return zip(points, points.dropFirst()).filter { before, after in

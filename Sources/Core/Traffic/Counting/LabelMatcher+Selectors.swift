@@ -21,8 +21,8 @@ extension LabelMatcher {
     static func selectors(including series: Set<Labels>) throws -> [[LabelMatcher]] {
         let targets = Dictionary(grouping: series) { $0.keeping(Instrument.targetLabels) }
             .sorted { $0.key < $1.key }
-        // Split the targets into batches to limit the number of values per label. A selector omits any label that has
-        // too many values, and could then match all targets.
+        // Split the targets into batches, so that each selector lists only a few values per label. A selector omits a
+        // label that has too many values, and without that label it could match all targets.
         let batchSize = 200
         return try stride(from: 0, to: targets.count, by: batchSize).map {
             try selector(including: targets[$0...].prefix(batchSize).flatMap(\.value))

@@ -106,9 +106,8 @@ struct NewSeries: Sendable {
         for (labels, start) in starts {
             let last = lastSamples[labels]
             guard let end = unreadEnds?[labels], end > last?.time ?? .min else { continue }
-            // The first value after removed samples does not count if the series had only been interrupted by the
-            // removal. That value includes the events of the time whose samples were removed; see
-            // `Growth.afterDeletions`.
+            // If the series only continues after removed samples, do not count its first value. That value includes the
+            // events that happened during the removed samples; see `Growth.afterDeletions`.
             let continues =
                 last != nil || (1...CounterReading.longestPause).contains(start.time - end)
             let cause = last == nil ? TrafficCounts.partlyExpired : DeletedSamples.warning

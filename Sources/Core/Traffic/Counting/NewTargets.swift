@@ -40,9 +40,9 @@ struct NewTargets: Sendable {
         .isEmpty
     }
 
-    /// The times at which targets reappear after a gap.
+    /// Returns the times at which targets that seemed new have really reappeared after a gap.
     ///
-    /// Only targets that have samples in the 32 days before `time` and have not just restarted are included.
+    /// A target is included if it has samples in the 32 days before `time`, and its process has not just restarted.
     func returns(
         of sources: [[LabelMatcher]],
         before time: Int64,

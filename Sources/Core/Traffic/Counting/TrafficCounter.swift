@@ -88,9 +88,9 @@ struct TrafficCounter: Sendable {
         _ memory: MemoryAccount
     ) async throws -> TrafficCounts {
         let matchers = try selection.storedMatchers()
-        // A pod that seems new may have been scraped before: it may have called other workloads, or have samples from
-        // before an outage. To find out, a second count reads all series with a longer lookback. This is skipped for
-        // histogram buckets, for which it would be too slow.
+        // A pod that seems new may have been scraped before. For example, it may have called other workloads, or it may
+        // have samples from before an outage. To find out, a second count reads all series with a longer lookback.
+        // Measures with histogram buckets skip the second count, because it would be too slow.
         let all = TrafficSelection(kind: selection.kind, measure: selection.measure)
         let check = BirthCheck(
             storage: storage,

@@ -7,8 +7,8 @@ extension TrafficCounts {
 
     /// Counts a span in parts of a few days, so that the samples of only one part are in memory at a time.
     ///
-    /// - Parameter sources: The selectors of the counted series. If they are given, the count skips ahead over times in
-    ///   which no matching series has samples, not even in the preceding `lookback` milliseconds.
+    /// - Parameter sources: The selectors of the counted series. If they are given, the count skips times without data.
+    ///   A time has data if a matching series has a sample in the `lookback` milliseconds before it.
     mutating func addInParts(
         _ span: ClosedRange<Int64>,
         from storage: any TrafficStorage,

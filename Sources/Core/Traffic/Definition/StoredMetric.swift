@@ -18,7 +18,9 @@ struct StoredMetric: Sendable {
     var unit = 1.0
     /// If not empty, replaces the flow's operation; metrics with different operations are added up.
     var operation = ""
-    /// Whether the metric counts only failures, which must be subtracted from the successes of the total metric.
+    /// Whether the metric counts only failures.
+    ///
+    /// The metric of all requests then reports these failures as successes, so they must be subtracted from its count.
     var isFailedPart = false
 
     /// Returns the native histogram `name`, and the classic `_bucket`, `_sum` or `_count` metric for the measure.

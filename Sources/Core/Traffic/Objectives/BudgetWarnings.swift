@@ -129,7 +129,7 @@ struct BudgetWarnings {
 
     /// Returns a warning if one selector of the queries has no samples, although other selectors have samples.
     ///
-    /// - Parameter kind: The kind of events, `good` or `bad`, of which the period has none.
+    /// - Parameter kind: `good` if the period has no good events, or `bad` if it has no bad events.
     private static func emptySelectors(
         of queries: QueryIndicator,
         lacking kind: String,

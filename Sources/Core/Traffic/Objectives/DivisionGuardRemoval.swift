@@ -1,8 +1,7 @@
 internal import MetricsModel
 internal import PromQL
 
-/// Removes the guards against a division by zero from those divisions in an error ratio that compute a share of good
-/// events.
+/// Removes the guard against a division by zero wherever an error ratio divides good events by total events.
 ///
 /// A guard is a construct such as `clamp_min(total, 1)`. With a guard, an idle service has 0 % good events, which
 /// counts as an outage. A default value for missing series is not removed, because it expresses that a missing target

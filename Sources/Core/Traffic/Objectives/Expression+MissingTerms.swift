@@ -66,8 +66,8 @@ extension Expression {
 
     /// Whether this term of a sum or difference counts as 0 when it has no result.
     private func isZeroIfMissing(in operation: BinaryOperator) -> Bool {
-        // Look for negated terms, because a sum such as `value + -threshold` or `value - threshold + margin` is really
-        // a difference.
+        // Look for negations and subtractions inside the term. With one of them, a sum such as `value + -threshold` or
+        // `value - threshold + margin` is really a difference.
         let isNegated = contains {
             switch $0 {
             case .unary, .number: $0.description.hasPrefix("-")

@@ -28,8 +28,8 @@ struct QueryIndicator: Sendable {
         (self.total, self.part, self.partKind) = (total, part, partKind)
         let ofTotal = try total.map(QueryInput.all(of:))
         inputs = try (ofTotal ?? []) + QueryInput.all(of: part)
-        // An error ratio has no separate query for its total, so treat the selector with the fewest matchers as the
-        // total.
+        // An error ratio has no separate query for its total. Treat the selector with the fewest matchers as the total,
+        // because it is likely to select the most series.
         let widest = inputs.filter { !$0.isFilter }.min { $0.matcherCount < $1.matcherCount }
         let totals = Set(ofTotal?.filter { !$0.isFilter } ?? [widest].compactMap(\.self))
         readsSeparateSeries = !Set(inputs).subtracting(totals).allSatisfy { own in

@@ -23,7 +23,8 @@ struct RatioFilterSearch {
         .labelReplace,
     ]
 
-    /// Returns the filters that can empty the result and are not covered by a default.
+    /// Returns the filters that can leave `expression` without a result, except those for which an `or` provides a
+    /// default value.
     func filters(in expression: Expression) -> [Expression] {
         switch expression {
         case .number, .string, .vectorSelector, .matrixSelector: return []
@@ -48,7 +49,8 @@ struct RatioFilterSearch {
 
     private func dropsTimes(_ node: BinaryOperation) -> Bool {
         if node.isExclusion, node.left.selectors.isEmpty, node.left.description != "vector(0)" {
-            // A filtered constant, as in `vector(1) and on() x`, marks bad times and has no result in good times.
+            // A query such as `vector(1) and on() x` returns the constant in bad times. In good times it has no result,
+            // so those times would not be counted.
             return true
         }
         if node.isExclusion || node.isJoinWithFilter {
@@ -56,7 +58,7 @@ struct RatioFilterSearch {
             return isSummed && selectsSeries && !commonConditions.contains(node.condition)
         }
         guard node.isFilter else { return false }
-        // These comparisons keep all valid values; ratios use them to drop NaN.
+        // The comparisons listed here keep every valid ratio. Queries use them only to drop NaN or infinite results.
         switch node.condition {
         case ">= 0", "> -1": return isSummed && !commonConditions.contains(node.condition)
         case "<= 1": return !isShare && !commonConditions.contains(node.condition)
@@ -118,7 +120,9 @@ struct RatioFilterSearch {
         }
     }
 
-    /// Returns the filter conditions that all events of a divisor meet; empty if it adds up several kinds of events.
+    /// Returns the conditions of the filters that apply to the whole divisor.
+    ///
+    /// The result is empty if the divisor adds up several kinds of events.
     private static func conditions(of divisor: Expression) -> [ByteString] {
         switch divisor {
         case .parenthesized(let node): conditions(of: node.expression)

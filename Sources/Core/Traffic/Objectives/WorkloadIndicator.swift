@@ -81,7 +81,8 @@ struct WorkloadIndicator: Sendable {
         let own =
             literal(party.name + (party.namespace.isEmpty ? "" : "." + party.namespace))
             + #"(\..*)?"#
-        // Hosts have short names if `destination_service`, which holds the full name, was dropped.
+        // If no host name contains a dot, the label `destination_service` with the full name was dropped. Match the
+        // label with the short name in that case.
         let label =
             hosts.contains { !$0.isEmpty } && !hosts.contains { $0.contains(".") }
             ? "destination_service_name" : "destination_service"

@@ -13,7 +13,7 @@ package struct Recording: Sendable {
     var hasBuckets = false
     /// How far back the first ``RecordingRound`` records, in milliseconds.
     var reach = Int64.max
-    /// How far before an hour the samples are read from which that hour is counted.
+    /// The length of time before each hour whose samples are also needed to count that hour.
     ///
     /// A query with `offset` needs such a lookback, for example. The value is in milliseconds, and is a whole number of
     /// hours. The samples in the lookback are treated as samples of the hour, so the hour is recorded even if it has no

@@ -85,8 +85,8 @@ struct RecordingChange {
     }
 
     private func isNew(_ flow: FlowCounts, in hour: SourceHour) -> Bool {
-        // A protected hour may lack samples because they were removed. Events from intervals without samples are
-        // therefore never added to such an hour, because they would be recorded as an outage.
+        // Never add events from intervals without samples to a protected hour. The samples of such an hour may have
+        // been removed, and their absence would then be recorded as an outage.
         EventKind(of: flow)?.isInGap != true
             && subjects[Self.subject(of: flow)]?.length(within: hour.span) ?? 0 == 0
     }

@@ -108,8 +108,8 @@ struct RecordingReader: Sendable {
     private func firstSentHour(among ends: [Int64]) async throws -> Int64? {
         guard let first = ends.first, let last = ends.last else { return nil }
         let removals = try await removals(around: first - Slots.hour...last)
-        // If a round ran long after the last recorded hour, the source series have ended. No late samples are expected
-        // then, so the recording is used for all hours.
+        // If a round ran long after the last recorded hour and recorded nothing newer, the source series have ended. No
+        // late samples are expected then, so the recording is used for all hours.
         guard
             try await !storage.hasSamples(
                 [recording.selector(Recording.roundsName)],

@@ -23,7 +23,7 @@ package struct RecordingRound: Sendable {
     private var affected = AffectedHours()
     private var hasSeries = false
 
-    /// `stepLength` grows while a step covers fewer source samples than this.
+    /// The number of source samples below which a step counts as small; after a small step, `stepLength` grows.
     private static let smallStep = 1e6
     /// The maximum expected delay, in milliseconds, between the time at which a block is listed as stored and the time
     /// at which readers can see it.

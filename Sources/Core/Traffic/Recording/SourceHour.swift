@@ -26,7 +26,7 @@ struct SourceHour: Sendable {
 
     var hasGrown: Bool { sampleCount > mark }
 
-    /// Whether the hour may have imported samples that its protected counts do not include.
+    /// Whether samples may have been imported into this hour without being counted, because the hour is protected.
     var mayHideImport: Bool { isProtected && (hasGrown || !isAtCutoff) }
 
     /// The value to write as the hour's new ``mark``.

@@ -32,8 +32,8 @@ package struct TrafficRecorder: Sendable {
         let counts = try await recording.countSent(slots, reader.storage)
         let known = try await reader.count(slots, reader.storage.memory.part())
         let change = RecordingChange(from: known, to: counts)
-        // Compare the event counts too, because the number of samples does not reveal an import if more samples have
-        // expired than the import has added.
+        // Compare the event counts too. An import normally shows as a higher number of samples, but not if more samples
+        // have expired than the import has added.
         let candidates = candidates.map { hour in
             var hour = hour
             if hour.mayHideImport,

@@ -102,7 +102,8 @@ struct UncheckedDays: Sendable {
             }
         }
         guard !counts.isEmpty else { return [:] }
-        // A deletion changes the version too, so that deleted recordings are written again.
+        // The version of a day also depends on the deletions that overlap it. If a deletion removes recorded counts,
+        // the day therefore becomes unchecked, and its counts are written again.
         let removals = try await storage.removals(
             of: recording.sources
                 + [Recording.hoursName, recording.metric].map(recording.selector),

@@ -19,7 +19,8 @@ struct Incident: Sendable {
     private static let refusedShare = 0.5
     /// The minimum number of bad requests in an incident.
     ///
-    /// The minimum does not apply if bad requests exceed the incident threshold as a share of the whole range.
+    /// The minimum does not apply if the share of bad requests in the whole range reaches the threshold for an
+    /// incident.
     private static let fewestEvents = 5.0
 
     let kind: Kind
@@ -120,8 +121,8 @@ struct Incident: Sendable {
             }
         }
         runs.removeAll { $0.bad < fewestEvents }
-        // With little traffic, the share of bad requests can be too high although they are too scattered to form runs
-        // of slots. Then report the whole range as one incident.
+        // With little traffic, bad requests can be too scattered to form runs of slots, although their overall share is
+        // too high. In that case, report the whole range as one incident.
         if case let total = bad.sum, total >= share * all.sum, 2 * runs.map(\.bad).sum < total {
             runs = [(bad.indices, total, all.sum)]
         }

@@ -138,10 +138,10 @@ struct Mesh: Sendable {
         }
     }
 
-    /// Returns the host nodes that hold the requests that were addressed to this workload's hosts but reached no
-    /// workload.
+    /// Returns the nodes of the hosts under which this workload is addressed.
     ///
-    /// Such requests occur when the workload has no healthy pod, for example.
+    /// Such a node holds the requests that were sent to the host but reached no workload, for example because the
+    /// workload had no healthy pod.
     func hosts(of node: Node) -> [Node] {
         guard node.party.kind == .workload else { return [] }
         let own = Set(node.incoming.map { ByteString($0.flow.host) })

@@ -68,7 +68,7 @@ package struct ServiceReport: Sendable {
                 "traces": try await leads.json(among: kinds, in: timeline.cells, from: storage)
             ])
         }
-        // Keep `volumes` alive until here, because the memory of the mesh's flows is charged to it.
+        // Keep `volumes` alive until here, because it holds the memory charge for the mesh's flows.
         extendLifetime(volumes)
         return (data, doubts)
     }

@@ -21,8 +21,8 @@ struct TraceLeads {
         in cells: Slots,
         from storage: any TrafficStorage
     ) async throws -> JSON {
-        // Find the caller with the most failures, or else with the most requests. Its service name is needed because
-        // only a caller's spans show the requests to a host, and the requests that never arrived.
+        // Find the incoming flow with the most failures, or else with the most requests. The service name of its caller
+        // is needed, because only a caller's spans show the requests to a host and the requests that never arrived.
         let main = node.incoming.filter { $0.measure == .requests }.max {
             ($0.isFailure ? $0.total : 0, $0.total) < ($1.isFailure ? $1.total : 0, $1.total)
         }

@@ -105,7 +105,10 @@ struct TrafficRow {
         return rows.map { (rank($0), $0) }.sorted { $0.0 > $1.0 }.map(\.1)
     }
 
-    /// A letter for each cell: failing, slow, warning, healthy, idle, or `-` for no samples.
+    /// Returns the health strip, which has one letter for each cell.
+    ///
+    /// The letters are `f` for failing, `s` for slow, `w` for warning, `h` for healthy, `i` for idle, and `-` for no
+    /// samples.
     private static func strip(_ tally: Tally, _ incidents: [Incident]) -> String {
         let cells = tally.timeline.cells
         let (events, failures) = (

@@ -37,7 +37,7 @@ extension Bytes {
     @inline(__always)
     func equals(_ literal: StaticString) -> Bool { equals(Bytes(literal)) }
 
-    /// Compares like `memcmp`; the first byte usually decides.
+    /// Compares two texts like `memcmp`; in most cases their first bytes differ, and nothing more has to be compared.
     @inline(__always)
     func order(to other: Bytes) -> Int {
         if !isEmpty, !other.isEmpty, self[0] != other[0] { return Int(self[0]) - Int(other[0]) }

@@ -15,8 +15,9 @@ struct LabelNamer: ~Copyable {
     mutating func name(of key: Bytes, in arena: inout TextArena) throws(Fault) -> Bytes {
         guard !key.isEmpty else { throw .refused(.invalidAttributeName(key)) }
         guard escapes else { return key }
-        // Write the longest possible prefix, `key_`, before the name. The result then starts at the beginning of that
-        // prefix, inside it or after it, depending on which prefix the name needs.
+        // Write the prefix `key_` before the name, in case it is needed. The result keeps the whole prefix if the name
+        // begins with a digit. It gets the prefix `key` if a leading underscore is sanitised, and otherwise has no
+        // prefix.
         escaped.removeAll()
         escaped.append(literal: "key_")
         let start = escaped.count

@@ -82,7 +82,8 @@ extension Translator {
             let bound = bucket < boundCount ? point.bounds[bucket] : infinity
             below = bucket < boundCount ? below + Double(point.counts[bucket]) : Double(point.count)
             try add(partKeys.key(bound: bound, position: bucket, budget: &budget), below, timing)
-            // A client may send the +Inf bound explicitly.
+            // The last bucket is the one with the bound +Inf. It comes before the end of the loop if the client has
+            // sent +Inf as an explicit bound.
             let isLast = bound == infinity
             while nextExemplar < exemplars.count, isLast || exemplars[nextExemplar].bucket == bucket
             {

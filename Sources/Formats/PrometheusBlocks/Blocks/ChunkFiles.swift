@@ -18,7 +18,8 @@ struct ChunkFiles {
     ) throws(PrometheusFormatError) {
         let window = try window(Int(reference >> 32))
         let data = try window.part(at: Int(reference & 0xffff_ffff))
-        // The stored length excludes the encoding byte that precedes the data.
+        // A chunk consists of an encoding byte and the data, but its stored length counts only the data. So read one
+        // more byte.
         let start = data.lowerBound
         try window.verify(start..<data.upperBound + 1, of: "a chunk")
         try window.fields(at: start, count: data.count + 1) {

@@ -21,8 +21,9 @@ package struct PrometheusLogRecord {
     package private(set) var deletions: [(reference: UInt64, times: ClosedRange<Int64>)] = []
     /// The record's type byte if it is unknown, as from a newer Prometheus; otherwise nil.
     package private(set) var unknownType: UInt8?
-    /// The reason why the first undamaged entry was skipped, such as a series with a duplicate label; nil if none was
-    /// skipped.
+    /// Why an entry was skipped although it is not damaged, for example because its series has a duplicate label.
+    ///
+    /// Only the first such reason is kept. The value is nil if no entry was skipped.
     package private(set) var refusal: String?
     private var builder = SeriesKeyBuilder()
 

@@ -35,7 +35,7 @@ extension DecodedSeries {
         var owners = MetadataOwners(metadata, seed: seed)
         var (histogram, exemplar) = (0, 0)
         for row in rows.indices {
-            // Invalid labels are refused later, with a reason.
+            // Ignore the error here, because a row with invalid labels is refused later, with a reason for the client.
             _ = try? canonicalise(row: row, maximumLabels: maximumLabels)
             let part = withKey(ofRow: row) { key in
                 var part = 0

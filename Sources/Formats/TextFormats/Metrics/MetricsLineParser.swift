@@ -96,7 +96,8 @@ package struct MetricsLineParser: ~Copyable {
         )
     }
 
-    /// Removes and returns the metadata of a metric, once the metadata lines of the next metric have begun.
+    /// Removes and returns the metadata of the previous metric; nil until the metadata lines of the next metric have
+    /// begun.
     package mutating func takeMetadata() -> MetricMetadata? { family.finished.take() }
 
     /// The metadata of the last metric, which ``takeMetadata()`` never returns; read it after the last line.

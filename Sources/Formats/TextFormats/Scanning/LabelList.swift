@@ -95,7 +95,7 @@ struct LabelList: ~Copyable {
         }
     }
 
-    /// Compares two non-empty label names; the first byte usually decides.
+    /// Compares two non-empty label names; in most cases their first bytes differ, and nothing more has to be compared.
     @inline(__always)
     private static func precedes(_ left: TextBytes, _ right: TextBytes) -> Bool {
         left[0] != right[0] ? left[0] < right[0] : compareBytes(left, right) < 0

@@ -15,7 +15,8 @@ struct BatchPart {
     /// - Precondition: The batch is consistent.
     static func halves(of whole: WriteBatch) -> (some Sequence<BatchPart>)? {
         let (rows, entries) = (whole.rowCount, whole.metadata.count)
-        // The midpoints round in opposite directions, so that a batch with one row and one metadata entry is split too.
+        // Round the row count up and the metadata count down, so that a batch with one row and one metadata entry is
+        // split too.
         let (row, entry) = ((rows + 1) / 2, entries / 2)
         let halves = [(0..<row, 0..<entry), (row..<rows, entry..<entries)].lazy
             .map { BatchPart(of: whole, rows: $0, metadata: $1) }

@@ -123,7 +123,8 @@ struct PushWindow<Waiter> {
             payload: payload
         )
         pendingBytes += payload.size
-        // Two callers may take their sequence numbers in one order and be admitted in the other.
+        // This write may have a lower sequence number than one that was admitted before it, because taking a number and
+        // being admitted are separate steps.
         nextToSend = min(nextToSend, number)
         nextToExpire = min(nextToExpire, number)
     }

@@ -5,7 +5,7 @@ internal import PromQL
 ///
 /// Each look-up takes logarithmic time.
 struct SiblingSeries {
-    /// The latest times up to which some series of the group continue without a restart.
+    /// How long the group continues: the latest sample and the latest event of the series that run without a restart.
     struct Reach {
         let lastSample: Int64
         /// The latest time at which any of these series may have an event.
@@ -59,7 +59,9 @@ struct SiblingSeries {
         life.endsWithMarker && !failedScrapes.contains(life.span.upperBound + life.timeTolerance)
     }
 
-    /// How far the series that exist at the start of `span` continue; nil if all of them end or restart within it.
+    /// Returns how long the group continues after `span`, judged by the series that exist at the start of `span`.
+    ///
+    /// Returns nil if all of these series end or restart within `span`.
     func reach(beyond span: ClosedRange<Int64>) -> Reach? {
         let next = starts.partitioningIndex(where: { $0.time > span.lowerBound })
         guard next > 0, starts[next - 1].reach.lastSample > span.upperBound else { return nil }

@@ -145,7 +145,7 @@ struct EdgeActivity {
         return Events(all: max(0, missed.all), successes: max(0, missed.successes))
     }
 
-    /// The most successes that this reporter may have seen from the cell `first` through the cell `last`.
+    /// An upper bound on the successes that this reporter saw in the cells `first` through `last`.
     private func successes(since first: Int, through last: Int) -> Double {
         exact[first..<last].reduce(possible[last].successes) { $0 + $1.successes }
     }

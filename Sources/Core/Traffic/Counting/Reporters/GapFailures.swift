@@ -24,10 +24,10 @@ struct GapFailures {
     private let reported: [Double]
     /// For each part, the failures that the less preferred reporter saw.
     private var seen: [Double]
-    /// The ends of gaps and cores that lie in a run of samples that contains failures but was omitted by a block
-    /// summary.
+    /// The start and end times of gaps and cores at which the failure count is unknown.
     ///
-    /// See ``TrafficCounts/missedCutoffs``.
+    /// Around each of these times, a block summary has omitted samples that contain failures; see
+    /// ``TrafficCounts/missedCutoffs``.
     private(set) var missedCutoffs: Set<Int64> = []
 
     /// Finds the gaps of the `earlier` reporters in which `shares` would ignore failures of the `later` reporter.

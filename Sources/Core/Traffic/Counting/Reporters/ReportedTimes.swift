@@ -6,7 +6,9 @@ struct ReportedTimes {
     /// The bytes of memory charged for each span of ``coverage``, including an entry of `firstFailures`.
     static let bytesPerSpan = 64
 
-    /// The reported times, with a margin of one scrape interval, because reporters are scraped at different times.
+    /// The time spans whose events the samples include.
+    ///
+    /// Each span is widened by one scrape interval at both ends, because reporters are scraped at different times.
     private(set) var coverage = Coverage()
     /// The failures in the first sample of each series and in each sample after a reset, by timestamp.
     ///

@@ -9,8 +9,9 @@ struct ReporterComparison {
 
     /// One flow for each edge on which a less preferred reporter has more events than were counted.
     private(set) var undercounted: [Flow] = []
-    /// The ends of gaps around which a block summary omitted samples that the count needs; see
-    /// ``TrafficCounts/missedCutoffs``.
+    /// The start and end times of gaps at which the count needs samples that a block summary has omitted.
+    ///
+    /// See ``TrafficCounts/missedCutoffs``.
     private(set) var missedCutoffs: Set<Int64> = []
     /// For each edge, the events that have been counted from the reporters added so far.
     private var counted: [Labels: EdgeActivity] = [:]
@@ -96,8 +97,8 @@ struct ReporterComparison {
         _ flow: Flow,
         beyond earlier: EdgeActivity
     ) -> [Double] {
-        // Two proxies measure different durations and sizes for the same requests, so those two measures get a higher
-        // tolerance than request counts.
+        // Allow a higher tolerance for durations and byte counts than for request counts, because two proxies measure
+        // different durations and sizes for the same requests.
         let shares = activity.shares(
             beyond: earlier,
             tolerance: measure == .durationSum || measure == .tcpBytes ? 1.5 : 1.05,

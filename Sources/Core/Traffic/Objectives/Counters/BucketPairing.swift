@@ -89,9 +89,9 @@ struct BucketPairing {
 
     /// Limits the times in which the `excluded` totals are counted.
     ///
-    /// These are the totals that the bucket selector excludes, such as the totals of failed requests, so they need no
-    /// bucket. They are not counted at times when no bucket has samples and other totals are left out for that reason.
-    /// Otherwise only the events of the excluded totals would be counted at those times.
+    /// An excluded total needs no bucket, because the bucket selector does not match its labels. An example is the
+    /// total of failed requests. While no bucket has samples, the other totals are left out of the count. The excluded
+    /// totals are then left out too, because otherwise their events would be the only ones counted.
     ///
     /// - Parameters:
     ///   - leftOut: The times in which other totals do not count.
@@ -141,10 +141,10 @@ struct BucketPairing {
         return total
     }
 
-    /// Returns entries for the buckets of one histogram that are compared with the indicator's bound.
+    /// Chooses the buckets of one histogram that stand in for the indicator's bound, and returns an entry for each.
     ///
-    /// Normally this is the nearest bucket at or above the bound. At times when that bucket has no samples, a higher
-    /// bucket is used.
+    /// Normally only the nearest bucket at or above the bound is chosen. At times when that bucket has no samples, a
+    /// higher bucket is used.
     private mutating func layouts(
         of nearest: Entry,
         beside total: Entry,

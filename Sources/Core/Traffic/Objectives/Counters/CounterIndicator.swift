@@ -88,7 +88,8 @@ struct CounterIndicator: Sendable {
         if partFilter == nil {
             some = try await series(readsAll ? part.matchers : part.exactMatchers)
         }
-        // If some histograms have no bucket exactly at the bound, read all buckets to find the nearest ones.
+        // If the two results differ in size, some histograms may have no bucket exactly at the bound. Read all buckets
+        // then, to find the nearest ones.
         if part.bound != nil, !readsAll, some.count != all.count {
             some = try await series(part.matchers)
         }

@@ -103,8 +103,8 @@ struct CounterPairing {
             guard end < counted.upperBound, lastTimes[key] ?? .min > end + delay else { continue }
             let own = try group([key, counter.target], of: ofTargets[key]?[counter.target])
             guard !isEndExplained(of: counter, beside: own) else { continue }
-            // The removal of a target causes staleness markers too. So after a marker, compare only with the series of
-            // the counter's own target, which show whether that target still exists.
+            // A staleness marker can also mean that the counter's whole target was removed. After a marker, compare
+            // only with the series of that target, because they show whether the target still exists.
             let compared = counter.life.endsWithMarker ? own : try group([key], of: members[key])
             guard let last = compared.reach(beyond: end...end + delay)?.lastEvent,
                 last > max(end, counted.lowerBound)

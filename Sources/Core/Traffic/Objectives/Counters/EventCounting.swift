@@ -348,7 +348,8 @@ struct EventCounting {
     /// Adds warnings for events that were not counted because they may be much older than the sample that includes
     /// them.
     ///
-    /// Also records a series or target that seems to be new, so that its earlier samples are looked up.
+    /// If the entry's series or target seems to be new, this method also registers it for a later lookup of its earlier
+    /// samples.
     private mutating func noteBirth(of entry: Entry, _ growth: Growth, _ budget: Labels) throws {
         let (life, range) = (entry.life, TimeRange(after: times.slots.range))
         func isCounted(_ time: Int64) -> Bool {
