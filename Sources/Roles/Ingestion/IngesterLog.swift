@@ -71,9 +71,11 @@ final class IngesterLog: Sendable {
     /// If one copy is damaged, the other still prevents samples from being stored again. Reading both copies has the
     /// same effect as reading one.
     ///
-    /// - Returns: nil if the record is not appended, which happens in two cases. A failed log accepts no records. And
-    ///   during the replay of the old log, the record would be out of order. A missing record is harmless: after a
-    ///   crash, the cut's samples are replayed and stored again.
+    /// Nothing is appended if the log has failed. Nothing is appended during the replay of the old log either, because
+    /// the record would be out of order. A missing record is harmless: after a crash, the cut's samples are replayed
+    /// and stored again.
+    ///
+    /// - Returns: nil if the record was not appended.
     func note(_ record: [UInt8]) -> LogTicket? {
         guard life.takesReads, log.failureReason == nil else { return nil }
         _ = append(record)

@@ -7,7 +7,7 @@ public struct IngestionSettings: Sendable {
     public var blockDuration: Int64 = 7_200_000
     /// Delay between the end of a window and its flush, for samples that arrive late.
     public var flushDelay: Int64 = 300_000
-    /// The flushes of tenants are spread over this time.
+    /// The length of the period over which the flushes of different tenants are spread.
     public var flushSpread: Int64 = 300_000
     /// Delay between the flush of the ingester's own share of a window and the search for samples that no replica has
     /// stored.

@@ -172,8 +172,8 @@ public final class Querier: Sendable {
     ) async throws -> PlanTree {
         var tree = plan.tree
         // Lift the label size limit if the access token hides some series. If a block's labels exceed the limit, the
-        // estimate does not read them and counts all series of the matching metrics, which would include the hidden
-        // series.
+        // estimate skips these labels and counts all series of the matching metrics. That count would include the
+        // hidden series.
         let limit =
             read.tenants.visible.isEmpty ? admission.settings.maximumEstimateLabelSize : .max
         for selector in plan.selectors {

@@ -30,7 +30,7 @@ public final class TenantTargets: RingView {
     ///
     /// That many tokens take 80 MB, and are enough for 2000 shards of four members.
     public static let defaultMaximumTokens = 1 << 22
-    /// A shard's fixed memory overhead, counted in tokens.
+    /// The fixed memory overhead of a shard, expressed as the number of tokens that take the same memory.
     private static let leastTokens = 32
 
     /// - Parameters:
@@ -90,7 +90,8 @@ public final class TenantTargets: RingView {
             .writers(of: all.ring, replicationFactor: replicationFactor)
             .map { all.restricted(to: $0) }
         let targets = shard ?? all
-        // A shard with all members reuses `all`, so it costs only the fixed overhead.
+        // A shard that contains every ring member reuses `all` and has no tokens of its own, so only the fixed overhead
+        // is counted.
         let tokens = Self.leastTokens + (shard?.ring.members.count ?? 0) * ShuffleShard.tokenCount
         state.withLock { state in
             guard state.version == version, state.shards[key] == nil else { return }

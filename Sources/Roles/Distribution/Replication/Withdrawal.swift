@@ -14,7 +14,8 @@ struct Withdrawal {
 
     /// For each target, the samples that it has to withdraw, in ascending order.
     private(set) var samples: [[Int]]
-    /// Whether a replica may hold a conflicting value that it cannot be asked to withdraw.
+    /// Whether some replica may have stored a conflicting value for a timestamp, but cannot be asked to withdraw that
+    /// value.
     private(set) var isIncomplete = false
 
     /// Whether a refused sample has to be withdrawn.

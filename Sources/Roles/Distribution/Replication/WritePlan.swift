@@ -11,7 +11,7 @@ struct WritePlan {
         var batch: WriteBatch
         /// For each row of the batch, its row in the request; nil if the batch has all rows in order.
         var rows: [UInt32]?
-        /// For each metadata entry of the batch, its number in the request; nil if the batch has all in order.
+        /// For each metadata entry of the batch, its index in the request; nil if the batch has all entries in order.
         var metadataEntries: [UInt32]?
         /// The rows of the batch that are sent with their series key.
         var rowsWithKey: [UInt32]
@@ -191,9 +191,9 @@ extension WritePlan.Target {
         rowsWithKey.append(UInt32(batch.keyEnds.count))
     }
 
-    /// Makes the batch of some rows.
+    /// Fills the batch with the given rows of the request.
     ///
-    /// Rows have no key if the ingester already has their labels.
+    /// A row is sent without its series key if the ingester already has the row's labels.
     ///
     /// - Parameter slot: The ingester's slot in ``KnownSeries``; nil if all rows need their keys.
     fileprivate mutating func fill(_ rows: [UInt32], of write: PreparedWrite, slot: Int?) {

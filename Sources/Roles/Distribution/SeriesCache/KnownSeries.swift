@@ -21,7 +21,8 @@ final class KnownSeries: Sendable {
 
     private let memory: StripedSeriesCache<UInt64>
 
-    /// - Parameter maximumSeries: How many series are remembered, in two generations together; 21 to 43 bytes each.
+    /// - Parameter maximumSeries: The maximum number of series in both generations of the cache together. Each series
+    ///   takes 21 to 43 bytes.
     init(maximumSeries: Int) { memory = StripedSeriesCache(maximumEntries: maximumSeries) }
 
     /// Writes the slot mask of each series into `masks`; the mask is 0 if the series is not in the cache.

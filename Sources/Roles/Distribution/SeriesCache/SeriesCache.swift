@@ -28,7 +28,7 @@ struct SeriesCache<Value: RememberedValue> {
         values.removeAll(keepingCapacity: true)
         young.find(fingerprints, salt: salt, into: &values)
         guard old.count > 0 else { return }
-        // A copy, because inserting entries may replace the generations.
+        // Work on a copy of the old generation, because an insert below may drop that generation.
         let old = old
         for (index, value) in values.enumerated() where value == .nothing {
             let key = fingerprints[index].low ^ salt

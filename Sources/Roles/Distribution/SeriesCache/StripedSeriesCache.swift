@@ -33,7 +33,7 @@ final class StripedSeriesCache<Value: RememberedValue>: Sendable {
         }
     }
 
-    /// The number of entries that a stripe may hold, given that it now holds `own`.
+    /// The maximum number of entries for a stripe that currently holds `own` entries.
     private func room(besides own: Int) -> Int {
         let free = maximumEntries - count.load(ordering: .relaxed)
         let share = maximumEntries / max(1, stripesInUse.load(ordering: .relaxed))

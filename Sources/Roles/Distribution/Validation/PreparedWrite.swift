@@ -13,7 +13,7 @@ public final class PreparedWrite: Sendable {
     let standing: HAStanding
     /// The HA replica that the request comes from, if there is one and the request is stored.
     let claim: HAClaim?
-    /// Samples dropped because they are older than the election of their replica.
+    /// The number of samples that were dropped because their timestamps precede the election of the sending HA replica.
     let supersededCount: Int
     /// The data that is not sent to ingesters because the tenant's settings drop it.
     let dropped: IntendedDrops
@@ -152,7 +152,7 @@ public final class PreparedWrite: Sendable {
 
     private func source(ofRow row: Int) -> Int { sourceRows.isEmpty ? row : Int(sourceRows[row]) }
 
-    /// The size in bytes of a row's series key; the stored key may have another size if relabelling changes it.
+    /// The size in bytes of a row's series key as it was received, that is, before relabelling.
     func receivedKeySize(ofRow row: Int) -> Int {
         Int(request.scratch.series.rows[source(ofRow: row)].keySize)
     }

@@ -16,7 +16,8 @@ final class RelabelCache: Sendable {
 
     private let memory: StripedSeriesCache<Fate?>
 
-    /// - Parameter maximumSeries: How many series are remembered, in two generations together; 32 to 64 bytes each.
+    /// - Parameter maximumSeries: The maximum number of series in both generations of the cache together. Each series
+    ///   takes 32 to 64 bytes.
     init(maximumSeries: Int) { memory = StripedSeriesCache(maximumEntries: maximumSeries) }
 
     /// The result for each series; nil if it is not known.

@@ -1,8 +1,8 @@
 /// Decides when the next checkpoint is due.
 ///
-/// It is due when the samples logged since the last checkpoint reach an eighth of that checkpoint's size. So
-/// checkpoints write at most eight times as many bytes as the logged samples. Definitions of series do not count:
-/// reading them from the log takes no longer than reading them from a checkpoint.
+/// A checkpoint is due when the bytes of samples logged since the last checkpoint reach an eighth of that checkpoint's
+/// size. This limits the bytes written for checkpoints to eight times the bytes of the logged samples. Series
+/// definitions in the log do not count, because reading them from a checkpoint would be no faster.
 struct CheckpointSchedule {
     /// Bytes of samples in the log since the last checkpoint began.
     private var grown = 0

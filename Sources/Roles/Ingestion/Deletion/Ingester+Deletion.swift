@@ -61,10 +61,10 @@ extension Ingester {
     /// The maximum number of exemplar removals, and of metadata removals, in one log record.
     private static let removalsPerRecord = 16_384
 
-    /// Removes deleted data from memory.
+    /// Removes deleted series, exemplars and metadata from memory.
     ///
-    /// That is the series whose newest sample is deleted, the deleted exemplars, and the metadata of metrics that have
-    /// no series left.
+    /// A series is removed if it has no samples in memory and a deletion covers its newest sample. The metadata of a
+    /// metric is removed only if the metric has no series left.
     private func removeDeleted(from tenant: TenantHead, _ rules: DeletionRules) async {
         guard rules.concern(.memory) else { return }
         let deleted = await deletedRanges(of: tenant, rules)

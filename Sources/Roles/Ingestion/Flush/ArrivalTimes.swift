@@ -5,10 +5,10 @@
 struct ArrivalTimes {
     /// All samples that were received before this time belong to cuts.
     private(set) var cutThrough = Int64.min
-    /// Pairs of a window end and the last wall-clock time at which all uncut samples had timestamps before that window
-    /// end.
+    /// Past observations of the head, in ascending order.
     ///
-    /// The entries are in ascending order.
+    /// Each entry says that at the wall-clock time `at`, all uncut samples had timestamps before `windowEnd`. Only the
+    /// latest observation is kept for each `windowEnd`.
     private var looks: [(windowEnd: Int64, at: Int64)] = []
 
     /// - Parameter windowEnd: An upper bound on the timestamps of all uncut samples; nil if there are none.

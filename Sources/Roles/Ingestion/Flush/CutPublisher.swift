@@ -133,9 +133,9 @@ final class CutPublisher: Sendable {
         do {
             try await store.publish(block)
         } catch StoreError.deleted(_, let newest) where block.deletionsSeen == nil {
-            // Set `deletionsSeen`, so that the deletions that are already processed are not applied to this block. This
-            // ingester flushed all affected samples before those deletions were processed. So the block has only
-            // samples that were written afterwards.
+            // The store has refused the block because processed deletions overlap it. This ingester flushed all
+            // affected samples before those deletions were processed, so the block has only samples that were written
+            // afterwards. Retry with `deletionsSeen` set, which exempts the block from those deletions.
             block.deletionsSeen = newest
             try await store.publish(block)
         }

@@ -14,7 +14,7 @@ struct FlushJournal {
     struct Entry: Equatable {
         var number: UInt64
         var record: BlockRecord
-        /// Whether its bytes are in the archive.
+        /// Whether the archive has a copy of the block's bytes.
         var isKept: Bool
         /// The database term (one run of the database server) in which the block is known to have been stored; nil if
         /// there is no such term.
@@ -161,7 +161,8 @@ struct FlushJournal {
         if let last = covered.last {
             notes.receipts.append(FlushNotes.Receipt(through: last.number, mark: mark))
         }
-        // Age is measured by the progress of the database, so that nothing expires while it is unavailable.
+        // Measure age by the mark's progress instead of the local clock, so that nothing expires while the database is
+        // unavailable.
         let horizon = mark.progress - settings.duration
         notes.deletions.removeAll { $0.requestedAt < horizon }
         return expire(before: horizon, now: mark.progress)

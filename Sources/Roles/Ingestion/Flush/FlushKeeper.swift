@@ -189,9 +189,9 @@ public final class FlushKeeper: BlockStore {
             limit: FlushJournal.maximumDeletions
         )
         if !doubtful.isEmpty {
-            // Requests that the journal does not know have to apply to the restored blocks. A database that has lost
-            // commits may reuse request numbers, so such a request can have a low number. Set `seen` below the numbers
-            // of all these requests.
+            // Deletion requests that are missing from the journal must be applied to the restored blocks. Only requests
+            // with a number above `seen` are applied, and a database that has lost commits may reuse low numbers. So
+            // lower `seen` below the numbers of all these requests.
             let unknown = state.withLock { $0.journal.unknown(among: deletions) }
             let seen = unknown.reduce(status.deletionsSeen) { min($0, $1.number - 1) }
             try await storeAgain(doubtful, in: term, seenAtMost: seen)

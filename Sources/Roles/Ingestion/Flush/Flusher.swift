@@ -179,9 +179,9 @@ struct Flusher: Sendable {
             // Stop here if a cut is still pending. Such a cut waits for other replicas to store their share of its
             // series.
             guard state.pendingCuts.isEmpty else { return }
-            // All samples before the last cut are stored now, including those of earlier attempts. Exemplars are stored
-            // together with samples of about the same time. So expire the older exemplars that still wait, because no
-            // such samples are left.
+            // All samples before the last cut are stored now, including those of earlier attempts. An exemplar can be
+            // stored only in a block with samples of about the same time. No further block is expected for older
+            // exemplars, so expire the ones that are still pending.
             let over = min(now, state.schedule.cutBefore)
             state.exemplars.expirePending(
                 before: BlockExemplars.times(around: over...over).lowerBound

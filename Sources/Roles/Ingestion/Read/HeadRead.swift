@@ -57,7 +57,7 @@ struct HeadRead: Sendable {
 
     /// Checks that the process has enough memory to continue a search of many series.
     ///
-    /// - Throws: ``IngesterError/overloaded(what:limit:)`` if it has not.
+    /// - Throws: ``IngesterError/overloaded(what:limit:)`` if memory is short.
     func checkMemory() throws(IngesterError) {
         if let shortage = ledger.shortage(forLargeWorkOf: head.tenant) {
             throw IngesterError(shortage)

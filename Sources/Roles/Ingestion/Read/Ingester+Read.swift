@@ -97,7 +97,9 @@ extension Ingester {
         return try await wholeSince(tenant, departure: max(departure, ring.departure))
     }
 
-    /// The newest possible timestamp of samples received by a time, given the tenant's limit on future samples.
+    /// The highest timestamp that a sample can have if it was received by `time`.
+    ///
+    /// The bound follows from the tenant's limit on how far a timestamp may be in the future.
     private func newestTimestamp(of tenant: TenantID, receivedBy time: Int64) -> Int64 {
         let ahead = limits.limits(for: tenant).creationGracePeriodMilliseconds
         let (newest, overflows) = time.addingReportingOverflow(ahead)

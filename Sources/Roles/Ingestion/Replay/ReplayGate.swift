@@ -86,8 +86,8 @@ final class ReplayGate: Sendable {
 
     /// Begins the next round.
     ///
-    /// Writes that arrive from now on are replayed in a later round. If this round is the last, they wait until it has
-    /// ended.
+    /// Writes that arrive from now on are replayed in a later round. If this round is the last, new writes wait until
+    /// the replay has ended.
     func beginRound() -> Round {
         let (isLast, temporaryHeads) = state.withLock { state -> (Bool, HeadTable?) in
             guard case .replaying(let heads) = state.phase else { return (true, nil) }

@@ -229,7 +229,7 @@ struct BatchAppend {
     /// A row without a valid key is reported in `answer`.
     private mutating func create(_ row: Int, in head: inout Head) -> SeriesReference? {
         let fingerprint = batch.fingerprints[row]
-        // An earlier row of the batch may have created it.
+        // An earlier row of the same batch may already have created the series.
         if let known = head.reference(of: fingerprint) { return known }
         let range = batch.keyRange(ofRow: row)
         // Check the series limit before asking for the labels. If the limit refuses every new series, the distributor

@@ -67,7 +67,7 @@ struct RepeatedSamples {
         let first = counts.keys.reduce(reading.receipt, min)
         extend(&reading, from: first)
         // Each write that relies on the copy has recorded one duplicate, except for the write that created the copy. So
-        // all of them have withdrawn the sample if there are more withdrawals than duplicates.
+        // if there are more withdrawals than duplicates, every one of these writes has withdrawn the sample.
         let found = reading.positions[key]?.count { $0 >= first } ?? 0
         if counts.values.reduce(0, +) > found { return true }
         releaseCount += 1

@@ -17,7 +17,9 @@ struct StoredEstimate: Sendable {
     var size = 0
     /// The timestamp of the last sample of all blocks plus one, in milliseconds.
     var end = Int64.min
-    /// The sum over all blocks of the block's time span in milliseconds, multiplied by its number of counted series.
+    /// The total time that the counted series span, in milliseconds.
+    ///
+    /// Each block adds its time span multiplied by the number of series that were counted in it.
     fileprivate var covered = 0.0
 
     /// Average time between two samples of a series, in milliseconds; nil if no block has any.

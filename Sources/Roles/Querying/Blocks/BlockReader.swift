@@ -276,7 +276,8 @@ struct BlockReader: Sendable {
             try await forEachStep(of: demands, memory: memory) { step in
                 var query = current.take() ?? queries[step.index]
                 query.supply(step.pages)
-                // A small result is not truncated, so that it can be cached.
+                // Truncate only a large result. A small result stays complete, because only complete results can be
+                // cached.
                 if let limit = request.limit, query.size > stepSize { query.keepFirst(limit) }
                 try copies.charge(max(0, query.size - copies.current))
                 guard step.isLast else {

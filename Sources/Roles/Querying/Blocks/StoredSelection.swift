@@ -99,14 +99,15 @@ final class StoredSelection: Sendable {
     }
 
     private static let samplesPerKept = 32
-    /// The minimum number of samples with which a series' summary has the last two samples of each window (`.pairs`).
+    /// The number of samples that a series needs for its summary to include the last two samples of each window
+    /// (`.pairs`).
     ///
     /// This number corresponds to most of a day at 30 s intervals.
     private static let fewestForPairs = 2000
-    /// The minimum number of floats per series and window boundary at which it pays to read only the samples around the
-    /// boundaries.
+    /// The minimum number of floats that an average series must have for each window boundary of the query.
     ///
-    /// A histogram counts as two floats.
+    /// With fewer floats, reading only the samples around the boundaries saves no time. A histogram counts as two
+    /// floats.
     private static let samplesPerEdge = 16
 
     /// The boundaries of the query's windows in the block; nil unless it is faster to read only the samples around

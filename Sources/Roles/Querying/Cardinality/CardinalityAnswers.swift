@@ -9,7 +9,8 @@ public struct SeriesStatistics: Sendable, Equatable {
     public var chunkCount: Int
     /// The time range of the counted data, from its first timestamp to one past its last.
     ///
-    /// It exceeds the requested range by at most one chunk or block, and is empty if nothing was counted.
+    /// This range may extend beyond the requested range by at most one chunk or block. It is empty if nothing was
+    /// counted.
     public var range: TimeRange
     public var seriesByMetric: CountRanking
     /// Distinct values per label name.

@@ -28,9 +28,9 @@ extension Fetcher {
 }
 
 extension StoredEstimate {
-    /// The estimated number of samples per series in the part of the range after the last block.
+    /// The estimated number of samples per series in the part of `range` that follows the last block.
     ///
-    /// It assumes the same sample interval as in the blocks.
+    /// The estimate assumes that the sample interval is the same as in the blocks.
     fileprivate func samplesPerSeries(in range: TimeRange) -> Int? {
         guard let interval else { return nil }
         let start = max(range.start, end)

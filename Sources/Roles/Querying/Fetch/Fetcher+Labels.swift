@@ -129,8 +129,9 @@ extension Fetcher {
             let known = SortedUnion.strings(found)
             return SortedUnion.strings([known, texts]).count > known.count
         }
-        // Read a block's timestamps only if the block could add to the answer. The time range of a repeated query keeps
-        // moving, so first try rounded ranges, whose results can be cached.
+        // Read a block's timestamps only if the block could add to the answer. Try ranges with rounded ends before the
+        // exact range. Their results can be cached, because they stay the same while the range of a repeated query
+        // moves.
         for (block, atMost) in cut where addsTo(found, atMost) {
             if !rules.concern(.block(seen: block.record.deletionsSeen), within: block.record.range)
             {

@@ -31,10 +31,10 @@ struct Fetcher: Sendable {
     /// A copy of the deletions, used while the store is unavailable; nil if queries may not be answered without the
     /// store.
     var deletionCopy: DeletionCopy?
-    /// The retention policies, whose rules hide the expired samples of the series that they match.
+    /// The retention policies; the fetcher hides the samples that have expired under the policies' per-series rules.
     ///
-    /// The fetcher applies only these rules. Samples that are older than the longest retention period must be left out
-    /// by the caller.
+    /// The fetcher does not hide samples that are older than the longest retention period. The caller must leave those
+    /// samples out.
     var retention = Retention.forever
     /// The store that records which blocks are free of expired series; nil if there is none.
     var retentionStore: (any RetentionStore)?

@@ -76,9 +76,10 @@ public final class LossCopy: Sendable {
         let gone = Set(self.losses).subtracting(losses)
         if !gone.isEmpty {
             // If losses have vanished from the store, record them again, because the database may have reverted to an
-            // earlier state. Recording a loss that was acknowledged has no effect. Skip the cause `.objectsUnknown`
-            // (blocks in the bucket that the catalog lacks): a recovery deletes that loss on purpose, and the sweep
-            // records it again if it still applies.
+            // earlier state. Recording a loss that was acknowledged has no effect.
+            //
+            // Skip losses with the cause `.objectsUnknown`, which means that the bucket has blocks that the catalog
+            // lacks. A recovery deletes such a loss on purpose, and the sweep records it again if it still applies.
             for loss in self.losses where gone.contains(loss) && loss.cause != .objectsUnknown {
                 try await store.record(loss)
             }

@@ -81,7 +81,7 @@ struct MergedSeriesCounts: Sendable {
         parts.append((part, own))
     }
 
-    /// The number of series in each group; nil if it is not known for some series whether it is stale.
+    /// The number of series in each group; nil if the staleness of any series cannot be determined.
     ///
     /// As in an aggregation, the groups are sorted by the smallest fingerprint among their series.
     func groups(on workers: any EvaluationWorkers) -> [GroupCount]? {

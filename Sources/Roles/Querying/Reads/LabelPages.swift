@@ -145,8 +145,7 @@ struct LabelPages {
 
     /// The labels of the last series of the next batch; nil if all remaining series fit into that batch.
     ///
-    /// They are chosen so that, in every block, the series up to these labels are already in memory and fit into
-    /// ``blockShare``.
+    /// The end is chosen so that each block's part of the batch is already in memory and fits into ``blockShare``.
     ///
     /// - Precondition: ``isSorted``.
     var end: Labels? {

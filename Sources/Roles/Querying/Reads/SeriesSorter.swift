@@ -19,9 +19,10 @@ final class SeriesSorter: Sendable {
 
     /// The maximum number of runs that are merged at the same time.
     static let maximumRuns = 256
-    /// The number of copies of a series that are in memory during sorting.
+    /// The number of copies of a series that are assumed to be in memory during sorting.
     ///
-    /// One copy is in the page and one is in the run. The labels, which serve as the sort key, count as the third.
+    /// One copy is in the page and one is in the run. The sort key, which consists of the series' labels, is counted as
+    /// a third copy.
     private static let copyCount = 3
 
     private let runSize: Int

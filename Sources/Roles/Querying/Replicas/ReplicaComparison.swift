@@ -15,11 +15,10 @@ struct ReplicaComparison {
     private var open: [(member: Int, digests: [Digest])] = []
     private var round = 0
 
-    /// If at most this many copies of series differ from the querier's, the first round fetches them from every member
-    /// that has them.
+    /// The maximum number of differing series copies for which the first round asks every member that has such a copy.
     ///
-    /// This avoids a second round, which would otherwise be needed if a series receives a new sample during the first
-    /// round.
+    /// Above this number, the first round asks only one member for each version of a series. That needs a second round
+    /// if the series receives a new sample in the meantime.
     private static let fewSeries = 64
 
     /// - Parameters:

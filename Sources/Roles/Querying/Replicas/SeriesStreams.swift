@@ -16,7 +16,8 @@ final class SeriesStreams: Sendable {
         var isForwarding = false
         /// The continuations of the ingesters that wait because they are ahead, by the index of the ingester.
         var waiting: [Int: CheckedContinuation<Void, Never>] = [:]
-        /// The time since the start at which the current wait began; the wait lasts until the merge makes progress.
+        /// When the current wait began, as time since the start of the read; the wait lasts until the merge makes
+        /// progress.
         var waitingSince: Duration?
         /// The total of earlier waits.
         var waited = Duration.zero

@@ -8,8 +8,9 @@ struct JoinedResult {
     private var indexByLabels: [Labels: Int]?
     private var warnings: [ByteString] = []
     private var infos: [ByteString] = []
-    /// The latest info annotation of each kind whose text contains step-dependent numbers, keyed by the text without
-    /// these numbers.
+    /// The info annotations whose text contains numbers that depend on the evaluated steps.
+    ///
+    /// The key is the annotation's text without these numbers, and only the latest annotation is kept for each key.
     private var infosWithNumbers: [ByteString: String] = [:]
     /// Whether two parts have different info annotations.
     ///

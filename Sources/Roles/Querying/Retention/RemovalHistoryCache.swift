@@ -44,9 +44,9 @@ final class RemovalHistoryCache: Sendable {
 
     func history(of tenant: TenantID, under policy: RetentionPolicy?) async throws -> History {
         let (now, current) = (elapsed(), policy?.digest)
-        // Bypass the cache while the catalog still has to be recovered from the bucket. The recovery adds to the
-        // history and ends the warning about lost data. After that, a cached entry would be outdated, and no warning
-        // would say so.
+        // Bypass the cache while the catalog still has to be recovered from the bucket. The recovery adds entries to
+        // the history, and then queries stop warning about lost data. If the history were still cached from before the
+        // recovery, queries would use outdated data without any warning.
         let awaitsRecovery = losses?.losses.contains { $0.cause == .objectsUnknown } ?? false
         if let entry = entries[tenant], entry.current == current, now < entry.expiry,
             !awaitsRecovery

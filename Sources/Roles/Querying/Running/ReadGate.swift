@@ -247,7 +247,7 @@ final class ReadGate: Sendable {
         _ partial: PartialAnswer?,
         cancel: @escaping @Sendable () -> Void
     ) -> TenantRead {
-        // A request for several tenants is charged to the first of them.
+        // A request for several tenants is charged to the first tenant in the list.
         let tenant = subject.tenants.tenants[0]
         let claim = ledger.claim(of: tenant, for: .queries) { shortage in
             deadline.refuse(Self.error(for: shortage))

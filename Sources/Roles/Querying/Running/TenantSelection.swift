@@ -122,8 +122,10 @@ struct TenantSelection: Sendable {
 
     // MARK: Sizes and versions
 
-    /// The times before which retention removes the samples of some series (`times`), and the time before which it
-    /// removes the samples of all series (`ofAll`).
+    /// The times before which retention removes samples.
+    ///
+    /// Each entry of `times` applies to at least some of the series. Before `ofAll`, the samples of all series are
+    /// removed.
     var cutoffs: (times: [Int64], ofAll: Int64) {
         let ofRules =
             fetcher.retention.cutoffs(

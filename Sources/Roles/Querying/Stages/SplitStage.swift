@@ -38,9 +38,9 @@ struct SplitStage: Sendable {
             }
         } else {
             let fitting = try await fittingCount(of: pieces, length: length)
-            // Do not combine pieces if either of these limits is set. Both are checked after each evaluation's fetch,
-            // and the series limit counts only the series of that fetch, so combined pieces could exceed it although
-            // each piece stays below it.
+            // Do not combine pieces if either of these limits is set. The limits are checked after each evaluation's
+            // fetch, and the series limit applies to each fetch separately. Combined pieces could exceed the series
+            // limit even if each single piece stays below it.
             let limits = [\TenantLimits.maxFetchedSeriesPerQuery, \.maxSamplesPerQuery]
             let isLimited = limits.contains {
                 query.request.tenants.smallest($0, in: settings.limits) != nil
@@ -79,8 +79,8 @@ struct SplitStage: Sendable {
     /// Prepares to share the pieces with other queriers; nil if the pieces are small, or so few that sharding by series
     /// is better.
     private func sharedWork(for pieces: [PlannedQuery]) async throws -> SharedWork? {
-        // If a tenant pattern matches only one tenant, the query is not shared, because another querier would not know
-        // that it must add the tenant label.
+        // Do not share the query if its tenants were selected by a pattern that matches only one tenant. The result
+        // needs the tenant label, but another querier would see a single tenant and would not add that label.
         guard pieces.count > 1, case let set = pieces[0].request.tenants,
             !set.isFromPattern || set.tenants.count > 1,
             let work = SharedWork(

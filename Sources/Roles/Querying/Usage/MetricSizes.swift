@@ -84,8 +84,8 @@ struct MetricSizes {
             guard let first = own.first, let last = own.last else { continue }
             let inner = Double(max(0, last.lowerBound - first.upperBound))
             sizes[metric] += inner
-            // Estimate how many half pages the metric fills: one half each of its first and last page on average, and
-            // two halves for each page in between. The first and the last page each get the weight of one half.
+            // Split the metric's weight among its pages, counted in half pages. On average, the metric fills half of
+            // its first page and half of its last page. Each page in between counts as two halves.
             let halves = 2 + 4 * inner / Double(max(1, first.count + last.count))
             claims += [first, last].map { (metric, $0, weights[metric] / halves) }
         }

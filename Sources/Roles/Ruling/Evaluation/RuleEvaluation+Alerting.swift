@@ -27,8 +27,8 @@ extension RuleEvaluation {
                 try await result(of: rule.expression, at: sampleTime).elements
             )
         }
-        // Raise no new alerts if an outage has left a gap in recorded series, because that gap says nothing about the
-        // tenant's systems.
+        // Raise no new alerts while an outage has left a gap in the recorded series. Such an alert could be caused by
+        // the gap, and not by a problem in the tenant's systems.
         if let hold, hold.alerts == nil { drafts.removeAll { !active.contains($0.labels) } }
         try state.alerts.update(
             with: drafts,

@@ -13,10 +13,10 @@ package struct GroupQueue: Sendable {
     /// due by this worker's clock.
     static let clockTolerance: Int64 = 60_000
 
-    /// The duration in seconds from which an evaluation counts as long, which sets ``DueGroup/isWatched`` for the next
-    /// one.
+    /// The duration in seconds from which an evaluation counts as long.
     ///
-    /// A watched evaluation stores the group's state twice, which adds relatively little time to a long evaluation.
+    /// After a long evaluation, ``DueGroup/isWatched`` is set for the group's next evaluation. The group's state is
+    /// then stored twice, which adds relatively little time to a long evaluation.
     private static let longEvaluationSeconds = 1.0
 
     let settings: RulingSettings
@@ -331,8 +331,8 @@ package struct GroupQueue: Sendable {
     /// Records the state after an evaluation.
     package mutating func evaluated(_ due: DueGroup, _ state: GroupState, at now: Int64) {
         guard var entry = entries[due.key], entry.partition == due.partition else { return }
-        // The evaluation proves only the version of the group that it ran with, and the definition may have changed in
-        // the meantime.
+        // Mark the group as proven only if the evaluation ran with its current version. The definition may have changed
+        // during the evaluation.
         entry.isProven = state.standing?.version == entry.version && !state.isStopped
         entry.state = state
         entry.isUnsaved = true

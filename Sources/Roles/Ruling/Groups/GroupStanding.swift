@@ -82,8 +82,8 @@ extension GroupState {
     ///   catching up on the evaluations that it has missed.
     mutating func take(_ version: GroupVersion, at now: Int64, latestSlot: Int64) {
         guard let old = standing else {
-            // Let the version count from now at the earliest. A group is suspended if its tenant was deleted after
-            // `since`, and a deletion from before the group was first seen must not suspend it.
+            // Do not set `since` earlier than now. A group is suspended if its tenant was deleted after `since`, and a
+            // deletion from before the group was first seen must not suspend the group.
             standing = GroupStanding(version: version, since: max(now, version.storedAt ?? now))
             return
         }

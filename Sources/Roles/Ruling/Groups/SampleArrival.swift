@@ -23,7 +23,7 @@ extension GroupState {
         arrival?.newest = newest
     }
 
-    /// Remembers how far behind the tenant's samples are, at an evaluation that is on time.
+    /// Records how far the tenant's newest sample lags behind `slot`; call it for an evaluation that runs on time.
     mutating func noteLag(at slot: Int64) {
         guard let newest = arrival?.newest else { return }
         arrival?.lag = max(0, slot - newest)

@@ -43,8 +43,9 @@ final class ObjectiveRules: Sendable {
     /// The shortcuts, by the text of their expression.
     let shortcuts: [ByteString: Shortcut]
 
-    /// - Parameter shortcuts: The shortcut of each rule, or nil if the caller has none for that rule. If it is nil and
-    ///   the rule's expression applies `absent()` to the counters of total events, the rule gets the shortcut `absent`.
+    /// - Parameter shortcuts: One entry for each rule: the rule's shortcut, or nil if the caller knows none. A rule
+    ///   without a shortcut gets the shortcut `absent` if its expression applies `absent()` to the counters of total
+    ///   events.
     init(_ objective: Objective, rules: [Rule], shortcuts: [Shortcut?]) {
         self.objective = objective
         self.shortcuts = zip(rules, shortcuts).reduce(into: [:]) { all, pair in

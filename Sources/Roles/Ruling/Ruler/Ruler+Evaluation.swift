@@ -148,8 +148,8 @@ extension Ruler {
         options.isCatchUp = slot != due.times.last
         options.isFallingBehind = due.isFallingBehind
         options.delay = (due.times.last ?? slot) - slot
-        // Expect that results for this time may already be stored. One cause is a store outage, during which another
-        // process may be evaluating the group too.
+        // Results for this time may already be stored if an earlier evaluation was interrupted. They may also be stored
+        // during a store outage or without a lease, because another process may then be evaluating the group too.
         options.mayBeRepeated =
             slot <= due.interruptedAt || conditions.isStoreAway || isBorrowed(due.partition)
         options.skipsUnavailable = due.skipsUnavailable

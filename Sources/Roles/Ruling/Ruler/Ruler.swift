@@ -105,8 +105,9 @@ package final class Ruler: Sendable {
     /// Renews this process's leases, and takes over the groups of processes that have left, starting from the groups'
     /// stored states.
     ///
-    /// Call it after replacing the groups, because a group with new alerting rules is not evaluated until this call has
-    /// looked up their earlier alerts. A stored state whose group no longer exists is removed later.
+    /// The call also looks up the alerts that new alerting rules had in other groups. A group with such rules is not
+    /// evaluated before that lookup, so call this method after replacing the groups. A stored state whose group no
+    /// longer exists is removed later.
     func share(at now: Int64) async throws {
         defer { metrics.record(counts) }
         if queue.withLock({ $0.isEmpty }) {
@@ -137,10 +138,10 @@ package final class Ruler: Sendable {
     /// - Parameter isRestart: Whether this process has not reached the store since it started. If so, and if it is the
     ///   only ruler, it starts all groups.
     func share(from states: () -> [RuleStateRow], isRestart: Bool, at now: Int64) async {
-        // Until the store is back, start only borrowed partitions: those that this process takes over from dead
-        // processes without a lease. For the other partitions, wait for the stored states. If they started from old
-        // copies, these copies would overwrite newer stored states after a short outage. The exception is a restart of
-        // the only ruler, which starts all partitions.
+        // Until the store is back, start only borrowed partitions, which this process takes over from dead processes
+        // without a lease. All other partitions wait for their stored states. If they started from old copies of the
+        // states, they would overwrite the newer stored states after a short outage. The exception is a restart of the
+        // only ruler, which starts all partitions.
         let new = newPartitions().filter { isBorrowed($0) || isRestart && leases == nil }
         if !new.isEmpty { await begin(new, with: states(), at: now) }
     }

@@ -5,8 +5,9 @@ internal import Synchronization
 package final class WorkerLeases: Sendable {
     private let share: Mutex<WorkerShare>
     private let borrowed = Mutex(BorrowedPartitions())
-    /// The mask of the partitions that this worker must not acquire, because other workers have newer states for them;
-    /// nil before the first heartbeat.
+    /// A bit mask of the partitions that this worker must not acquire; nil before the first heartbeat.
+    ///
+    /// Other workers have newer states for the groups in these partitions.
     private let reserved = Mutex<UInt64?>(nil)
     private let startedAt: Int64
     private let worker: String

@@ -1,7 +1,9 @@
 internal import MetricsModel
 internal import PromQL
 
-/// Formats times with Go's layouts, which show the wanted format on the reference time `2006-01-02 15:04:05`.
+/// Formats times according to Go's layouts.
+///
+/// A layout shows how the reference time `2006-01-02 15:04:05` would look in the wanted format.
 enum TimeLayout {
     static let months = [
         "January", "February", "March", "April", "May", "June", "July", "August", "September",
@@ -11,9 +13,9 @@ enum TimeLayout {
         "Sunday", "Monday", "Tuesday", "Wednesday", "Thursday", "Friday", "Saturday",
     ]
 
-    /// The cost in the template's budget of each byte of a layout, in bytes.
+    /// The number of bytes that are charged to the template's budget for each byte of a layout.
     ///
-    /// The cost is more than 1 because the text at each position is compared with all entries of `parts`.
+    /// The number is more than 1 because the text at each position is compared with all entries of `parts`.
     static let costOfByte = 8
 
     /// Formats a time like `2015-06-23 13:19:44.128 +0000 UTC`, without trailing zeros in the fraction.
