@@ -69,7 +69,7 @@ package struct S3Client: ObjectStore {
         range: Range<Int>,
         for tenant: TenantID?
     ) async throws -> [UInt8] {
-        // A server would ignore an empty or negative range, and send the whole object.
+        // Refuse an empty or negative range, because a server would ignore it and send the whole object.
         guard !range.isEmpty, range.lowerBound >= 0 else {
             throw ObjectStoreError(
                 .refused,

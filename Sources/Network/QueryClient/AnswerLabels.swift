@@ -35,8 +35,8 @@ struct AnswerLabels: Decodable {
             case "}" where isInLabels:
                 json[index] = UInt8(ascii: "]")
                 isInLabels = false
-            // Forget the last string after a comma or a bracket. That string cannot be the key of the next object,
-            // because only a colon and spaces may come between a key and its value.
+            // Forget the last string after a comma or an opening bracket. A string is the key of an object only if
+            // nothing but a colon and spaces comes between the two.
             case ",", "[": lastText = 0..<0
             default: break
             }

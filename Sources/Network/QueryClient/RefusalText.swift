@@ -32,7 +32,7 @@ enum RefusalText {
         guard let place = message.prefixMatch(of: #/(\d+):(\d+): /#), let number = Int(place.1),
             let column = Int(place.2), lines.indices.contains(number - 1), column > 0
         else { return "" }
-        // The column counts bytes.
+        // The column in the message counts bytes, not characters.
         let line = lines[number - 1]
         let before = String(decoding: line.prefix(column - 1), as: UTF8.self).suffix(context)
         let after = String(decoding: line.dropFirst(column - 1), as: UTF8.self).prefix(context)

@@ -22,8 +22,9 @@ package struct ReadFailure: Error, Equatable, CustomStringConvertible {
     /// The retry delay that the server asks for, in seconds.
     var retryAfter: Int?
 
-    /// The maximum number of bytes that are read from an error response; the next limit is for the characters that are
-    /// shown.
+    /// The maximum number of bytes that are read from an error response.
+    ///
+    /// At most `maximumTextLength` characters of the error text are shown.
     private static let maximumBodySize = 64 << 10
     private static let maximumTextLength = 500
 

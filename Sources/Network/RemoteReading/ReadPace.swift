@@ -4,7 +4,7 @@ internal import MetricsModel
 struct ReadPace: Equatable {
     /// The length of the next request's time range, in milliseconds.
     private(set) var length = ReadServer.dayLength / 8
-    /// The number of responses since a limit was hit.
+    /// The number of responses since a request last exceeded a limit of the server.
     private var calmCount = Self.patience
 
     /// The shortest time range in milliseconds: a day halved ten times, about 84 s.

@@ -132,7 +132,8 @@ package struct RoleBuilder: Sendable {
         ]
     }
 
-    /// Creates a guard against crash loops, which suspends work during which the process has crashed twice.
+    /// Creates a guard against crash loops, which suspends a piece of work if the process has crashed twice while
+    /// running it.
     ///
     /// - Parameter file: The file that lists the work that was running when the previous run ended.
     func crashGuard(file: String) -> CrashGuard {

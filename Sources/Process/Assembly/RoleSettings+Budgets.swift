@@ -40,7 +40,8 @@ extension RoleSettings {
         lower(\.distributor.requestLimits.maximumBodySize, to: inFlight / 2)
         lower(\.distributor.requestLimits.maximumKeyBytes, to: inFlight / 2)
         lower(\.distributor.requestLimits.maximumHistogramSize, to: inFlight)
-        // A request with this many series still fits the in-flight limit, including its body.
+        // Limit the series per request, so that the largest request still fits the in-flight limit. Half of that limit
+        // is for the per-series memory, and the rest is for the body.
         let series = inFlight / 2 / DistributorSettings.bytesPerSeries
         lower(\.distributor.requestLimits.maximumSeries, to: series)
         lower(\.distributor.maximumInFlightRequests, to: usable / (256 << 10))

@@ -88,7 +88,7 @@ package struct SelfMonitoring: Service {
                 logger.warning("own metrics were refused", metadata: ["error": "\(message)"])
             }
         } catch {
-            // The ingester may still be replaying its log.
+            // Log only at debug level, because a failure is normal while the ingester is still replaying its log.
             logger.debug("own metrics not stored", metadata: ["error": "\(error)"])
         }
     }

@@ -57,7 +57,8 @@ package struct RingQuerier: Sendable {
             }
         }
         if evaluates, let querier, let rules = rules() {
-            // The ruler shares the groups with other queriers, and writes to the ingesters as a distributor does.
+            // The ruler divides the rule groups with the other queriers through leases. It writes its results to the
+            // ingesters as a distributor does.
             let (writer, drain) = builder.writer(to: ring.targets)
             let leases = WorkerLeases(
                 worker: builder.uniqueName(at: process.address),

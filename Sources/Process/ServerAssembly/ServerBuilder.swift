@@ -72,8 +72,8 @@ package struct ServerBuilder: Sendable {
 
     /// The services that keep the limits and the view of the store up to date; they have to stop after the roles.
     ///
-    /// - Parameter hasChecked: Whether the ingester of a single `engram` has checked that the database still has the
-    ///   blocks that the ingester flushed. Its argument is the term of the database, which is one run of the database
+    /// - Parameter hasChecked: Returns whether the ingester of a single-process server has checked that the database
+    ///   still has its flushed blocks. The argument is the term of the database, which is one run of the database
     ///   server.
     package func storeServices(
         hasChecked: @escaping @Sendable (_ term: String) -> Bool = { _ in true }

@@ -73,8 +73,8 @@ public struct CompactionPlan: Sendable, Equatable {
         }
         let isMoved = merged.contains { $0.objectKey != nil }
         if isDayHeld || isMoved && !isQuiet && Self.size(fresh) < Self.largestWaitingSize {
-            // Merge the new blocks only with each other. Either a day-level block must not be merged now, or one is
-            // already in the bucket and more late samples are expected.
+            // Merge the new blocks only with each other. This branch covers two cases: a day-level block must not be
+            // merged now, or a day-level block is already in the bucket and more late samples are expected.
             jobs =
                 fresh.count >= Self.lateCount
                 ? [

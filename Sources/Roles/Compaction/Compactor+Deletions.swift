@@ -8,7 +8,7 @@ extension Compactor {
     /// This runs before the merges, because a block is not merged while a request still has to be applied to it.
     func delete(_ tally: PassTally) async throws {
         guard let deletions else { return }
-        // Without this flag, each tenant in turn would wait for an unavailable bucket.
+        // Remember that the bucket is unavailable. Otherwise the pass would wait for it again for each tenant.
         var isBucketAway = false
         for tenant in try await store.tenantsWithDeletions() {
             try Task.checkCancellation()

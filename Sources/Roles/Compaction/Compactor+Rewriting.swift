@@ -35,7 +35,8 @@ extension Compactor {
                     do {
                         if try await lacksSummaries(block) { try await rewrite(block, &report) }
                     } catch StoreError.notLive {
-                        // The block was replaced, and its replacement has summaries.
+                        // Another worker has replaced the block meanwhile. The replacement has summaries, so nothing is
+                        // left to do.
                     } catch let error where !(error is CancellationError) {
                         report.failures.append("block \(block.id) of tenant \(tenant): \(error)")
                     }

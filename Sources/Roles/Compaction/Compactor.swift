@@ -35,9 +35,9 @@ public final class Compactor: Sendable {
     private static let maximumQueue = 10_000
     /// The maximum number of catalog rows or tenants in one call of the store.
     static let pageSize = 1000
-    /// The maximum number of jobs of a day in one pass.
+    /// The maximum number of jobs for one day in one pass.
     ///
-    /// Each job leaves fewer blocks, so this limit is never reached.
+    /// This is only a safeguard: each job reduces the number of unmerged blocks, so the limit is never reached.
     private static let maximumJobsPerDay = 64
 
     /// - Parameters:
@@ -192,7 +192,7 @@ public final class Compactor: Sendable {
 
     private func work(on day: CompactionDay, _ report: inout CompactionPassReport) async throws {
         do {
-            // Checked before the lease is taken, because most days need no merge.
+            // Check for jobs before acquiring the lease, because most days need no merge.
             guard try await !jobs(of: day).isEmpty else { return }
             let lease = try await store.acquireLease(
                 day.leaseName,

@@ -54,7 +54,7 @@ struct DeletionPass {
             limit: .max
         )
         var (leftCount, refusals) = (0, 0)
-        // Blocks in the database come first, because they need no bucket.
+        // Process the blocks in the database first, because they do not depend on the bucket being available.
         for block in blocks.filter({ $0.objectKey == nil }) + blocks.filter({ $0.objectKey != nil })
         {
             try Task.checkCancellation()
@@ -92,8 +92,8 @@ struct DeletionPass {
             let cause = report.failure ?? "the bucket does not answer"
             report.failure = leftCount == 1 ? cause : "\(cause); \(leftCount) blocks are left"
         }
-        // The store refuses to finish a request that still has to be applied to a newly stored block; the next pass
-        // retries it.
+        // The store refuses to finish a request if a block has been stored meanwhile that the request still has to be
+        // applied to. The next pass then retries the request.
         for deletion in stored where try await store.advance(deletion, to: .done) {
             report.finished += 1
         }

@@ -254,8 +254,8 @@ public final class Distributor: Sendable {
             throw PushError(error)
         }
         // Reserve more memory if the decoded request is larger than expected. Labels that were assembled during
-        // decoding may be far larger than the body. So may the tables with one entry per series, if each series takes
-        // only a few bytes in the body.
+        // decoding may be far larger than the body. The tables with one entry per series may also be far larger, if
+        // each series takes only a few bytes in the body.
         let tables = request.scratch.series.rows.count * DistributorSettings.bytesPerSeries
         let needed =
             max(tables, request.scratch.series.messageSize) + request.scratch.series.entrySize

@@ -32,13 +32,13 @@ public struct DistributorSettings: Sendable, Equatable {
     public var maximumBackgroundWrites = 1024
     /// The maximum number of entries in the cache of series whose labels the distributor has already checked and sent.
     ///
-    /// The limit covers both generations of the cache together; an entry takes 21 to 43 bytes.
+    /// The cache has a young and an old generation, and the limit covers both together. An entry takes 21 to 43 bytes.
     ///
     /// If a tenant has more series than half of the limit, their labels are checked and sent again at each scrape.
     public var maximumKnownSeries = 32 << 20
     /// The maximum number of cached relabelling results.
     ///
-    /// The limit covers both generations of the cache together; an entry takes 32 to 64 bytes.
+    /// The cache has a young and an old generation, and the limit covers both together. An entry takes 32 to 64 bytes.
     public var maximumRelabeledSeries = 16 << 20
     /// The `Retry-After` delay that clients get with a temporary error.
     public var retryAfterSeconds = 5

@@ -42,7 +42,8 @@ struct CredentialRenewal {
                 (validUntil, nextFetch) = (.max, now + Self.interval)
                 return
             }
-            // Credentials that seem expired stay usable briefly: our clock may be wrong, so let the bucket decide.
+            // Keep credentials that seem to have expired usable for a short time. The local clock may be wrong, so let
+            // the bucket decide whether they are valid.
             validUntil = max(end, now + Self.interval)
             nextFetch = max(end - Self.lead, (now + validUntil) / 2)
         }

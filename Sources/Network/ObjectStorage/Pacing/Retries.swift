@@ -12,7 +12,7 @@ struct Retries {
         case renewCredentials
     }
 
-    /// The maximum number of attempts that end in a fault, in a timeout or in throttling.
+    /// The maximum number of attempts that may end in a server error, a connection error, a timeout or throttling.
     private static let maximumAttempts = 3
     private static let maximumRedirects = 3
     private static let maximumWait = Duration.seconds(20)

@@ -107,8 +107,9 @@ package final class TokenAuthentication: Sendable {
         }
         let named = try Authentication.namedTenants(request, for: access)
         if named == nil, access == .optionalTenants {
-            // The request names no tenant, and the route needs none. Use the caller's own tenants by default. But if
-            // the caller has access to all tenants, or to more than `limit`, continue without tenants.
+            // The request names no tenant, and the route does not require one. The tenants then default to all that the
+            // caller has access to. But if the caller has access to every tenant, or to more than `limit` tenants,
+            // continue without tenants.
             guard case .only(let own) = caller.tenants, own.count <= limit else { return nil }
         }
         return try TenantSet(

@@ -12,7 +12,7 @@ package struct LimitsAPI: Sendable {
         /// The name as Cortex spells it.
         package var name: String
         package var value: TenantOverrides.Value
-        /// Where the value comes from, in one word.
+        /// One word that says where the value was set.
         package var source: String
         /// Whether ``OverridesAPI`` may change it.
         package var isChangeable: Bool

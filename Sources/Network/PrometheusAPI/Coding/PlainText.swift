@@ -47,7 +47,8 @@ enum PlainText {
             // The closing brace replaces the last comma.
             let end = max(offset - 1, 1)
             target[end] = UInt8(ascii: "}")
-            // Scanning the whole object once is faster than scanning each short name and value.
+            // The object is plain if its only special bytes are the quotes that were written above. Scanning the whole
+            // object once is faster than scanning each short name and value.
             return specialCount(.init(rebasing: target[...end])) == quotes ? end + 1 : 0
         }
     }

@@ -12,7 +12,8 @@ extension ExpositionFormat {
         var isClassic = false
         if case .histogram(let histogram) = sample.value { isClassic = histogram.usesCustomBounds }
         guard isClassic || !allowsAnyName else { return sample.labels }
-        // An existing `le` label of a classic histogram is renamed, because the text writer or the client adds `le`.
+        // Whether a label keeps its name. An existing `le` label of a classic histogram is renamed, because the text
+        // writer or the client adds its own `le` label.
         func stays(_ name: String) -> Bool {
             !(isClassic && name == "le")
                 && (allowsAnyName || MetricsSyntax.isPlain(name, as: .label))

@@ -108,8 +108,10 @@ struct AnswerSpool: Sendable {
         }
     }
 
-    /// The data of a response body; it outlives the request's memory, because it is needed until the client has read
-    /// it.
+    /// The data of a response body.
+    ///
+    /// It has its own memory claim, because the client may still be reading it after the request's memory has been
+    /// released.
     private struct Contents {
         let file: SpoolFile?
         let stored: Int

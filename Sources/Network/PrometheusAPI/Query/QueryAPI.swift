@@ -110,7 +110,8 @@ package struct QueryAPI: Sendable {
         let tenants = context.requestedTenants ?? TenantSet(.anonymous)
         try checkSize(bytes.readableBytes, tenants)
         try context.memory.checkText()
-        // Charge for a long body, because it stays in memory until it is compressed and spooled.
+        // Charge a long body to the request's memory, because the body stays in memory until it is compressed and
+        // spooled.
         if bytes.readableBytes > AnswerSpool.memorySize {
             try context.memory.keepText(bytes.readableBytes)
         }
@@ -196,7 +197,8 @@ package struct QueryAPI: Sendable {
         }
         return try await querier.query(
             query,
-            // A sample needs 3/5 as much memory in the result as in JSON, so both together need 8/5 of the JSON size.
+            // The result takes 3/5 as much memory as its JSON text. Both are in memory at the same time, so together
+            // they need 8/5 of the JSON size.
             size: { ResultJSON.capacity($0, limit: limit) / 5 * 8 },
             write: { [memory = context.memory] result, check in
                 // Set the task-local value again, because a large result is written outside the request's task.

@@ -11,7 +11,7 @@ struct Route: Sendable {
 
     /// The clients that may call a route, and for which tenants.
     enum Access: Sendable {
-        /// No tenant is needed, and none is read.
+        /// The route needs no tenant, and ignores any tenant that the request names.
         case anyone
         /// A route for operators: it needs no tenant, and a proxy in front should block tenants from calling it.
         case operators

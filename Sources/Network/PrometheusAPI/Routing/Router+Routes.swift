@@ -73,8 +73,8 @@ extension Router where Context == APIContext {
                 }
             }
         }
-        // Middleware does not apply to routes that were added before it. So add these two last, where they see only
-        // unmatched requests.
+        // A middleware does not apply to routes that were added before it. Add these two middlewares last, so that they
+        // see only the requests that match no route.
         add(middleware: OtherMethods(routes: routes))
         add(middleware: UnknownPaths())
     }

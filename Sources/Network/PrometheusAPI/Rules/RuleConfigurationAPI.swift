@@ -310,7 +310,7 @@ package struct RuleConfigurationAPI: Sendable {
         }
     }
 
-    /// Charges the tenant for the memory of a new rule group, for the time until the process has loaded the group.
+    /// Charges the tenant for the memory of a new rule group until the process has loaded the group.
     ///
     /// If the full charge is refused, only the growth over the group's previous version is charged. So a group that has
     /// not grown is never refused.

@@ -18,7 +18,9 @@ struct HTTP2Connections: ServerChildChannel {
     private let ledger: MemoryLedger
     private let isStopping: @Sendable () -> Bool
 
-    /// A SETTINGS frame that raises Hummingbird's limits on request headers, once the client has acknowledged it.
+    /// A SETTINGS frame that raises Hummingbird's limits on the size of request headers.
+    ///
+    /// The new limits apply once the client has acknowledged the frame.
     private static let limits = HTTP2Frame(
         streamID: .rootStream,
         payload: .settings(

@@ -61,7 +61,9 @@ package struct WebAPI: Sendable {
         self.directory = directory
     }
 
-    /// The routes of the page; `docs/guides/web.md` describes them, as they are not part of the API.
+    /// The routes of the web interface.
+    ///
+    /// They are not part of the API, so they are described in `docs/guides/web.md`.
     var routes: [Route] {
         [
             route(["/ui/{page}"], "Shows a page of the web interface.") { request, _ in

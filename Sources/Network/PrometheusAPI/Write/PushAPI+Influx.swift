@@ -72,8 +72,8 @@ extension PushAPI {
         let compression = try WriteContent.compression(named: request.headers[.contentEncoding])
         let reader = BodyReader(format, compression)
         let outcome = try await endpoint.store(request, context, with: reader)
-        // These responses suit Telegraf: it does not retry a batch if the error says "partial write", and it accepts
-        // only 204 as success.
+        // Respond as Telegraf expects: it does not retry a batch if the error says "partial write", and it accepts only
+        // 204 as success.
         var response =
             outcome.message.map {
                 Self.influxResponse(to: WriteFailure(.badRequest, "partial write: " + $0))

@@ -48,7 +48,8 @@ package struct PushAPI: Sendable {
             }
             return response
         } catch {
-            // Without the counts, a remote write 2.0 client would conclude that the server knows only 1.0.
+            // Send the counts even with an error. Without them, a remote write 2.0 client would conclude that the
+            // server supports only 1.0.
             var response = WriteResponse.response(to: error, of: request)
             Self.setCounts(of: PushOutcome(), on: &response)
             return response

@@ -31,7 +31,8 @@ struct WriteFailure: Error {
             // The same request would fail again, so the client must not repeat it.
             self.init(.badRequest, "the body cannot be read: \(error.debugDescription)")
         default:
-            // The connection broke or this process stops; a client that still gets the response has to try again.
+            // The connection has broken, or this process is stopping. Answer 503, so that the client retries if it
+            // still receives the response.
             self.init(.serviceUnavailable, "the request could not be read: \(error)")
         }
     }

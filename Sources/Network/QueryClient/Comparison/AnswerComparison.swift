@@ -19,7 +19,8 @@ struct AnswerComparison {
         switch (first.data?.result, second.data?.result) {
         case (let first?, let second?): return differences(first, second)
         case (nil, nil):
-            // Only the error types are compared, because the texts are meant for people.
+            // Both servers have failed. Compare only the error types, because the wording of error messages differs
+            // between servers.
             let kinds = [first, second].map { $0.errorType ?? "error" }
             return kinds[0] == kinds[1] ? [] : ["A fails with \(kinds[0]), B with \(kinds[1])"]
         case (nil, _): return ["only A fails: \(first.error ?? "no data")"]

@@ -92,9 +92,10 @@ struct MovingService: Service {
         }
     }
 
-    /// Regularly renews the owner mark, which is the object that names the database that may change the bucket.
+    /// Regularly renews the owner mark, and tests that the bucket works.
     ///
-    /// It also tests the bucket, so that a fault is noticed before a block is due to move there.
+    /// The owner mark is an object in the bucket. It names the database that may change the bucket. The test reveals a
+    /// fault before a block is due to move to the bucket.
     private func claim(_ uploader: BlockUploader) async {
         var (waiting, copy) = (false, Reminder(every: Self.reminderInterval, on: clock))
         var owned: DatabaseIdentity?

@@ -128,7 +128,8 @@ final class IngesterMember: RingParticipant {
 
     /// Logs periodically that the flush is still waiting for the store, until the task is cancelled.
     private func reportWaiting() async {
-        // This loop is not a `PeriodicJob`, because it has to continue while the process stops.
+        // This loop is not a `PeriodicJob`, because such a job ends when the shutdown begins, and the logging has to
+        // continue during the shutdown.
         while (try? await clock.sleep(Self.reportInterval)) != nil {
             logger.info("waiting for the store to take the blocks", metadata: unstored)
         }

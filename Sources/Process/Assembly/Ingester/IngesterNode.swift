@@ -77,7 +77,7 @@ struct IngesterNode: Sendable {
 
     /// Rebuilds the heads from the previous run's log: one thread reads records, and other threads apply them.
     ///
-    /// Writes can arrive at the same time; they are replayed last.
+    /// New writes may arrive during the replay. Their log records are replayed after those of the previous run.
     func replay() async throws -> ReplayReport {
         let began = clock.uptime
         do {

@@ -26,7 +26,7 @@ struct LogStampService: Service {
             let end = node.logEnd
             guard end != stamped, isCompared() else { return }
             do {
-                // The stamp follows the wall clock, so that the next stamp of a restored disk is higher than any stamp
+                // Derive the stamp from the wall clock. The next stamp of a restored disk is then higher than any stamp
                 // that another copy of that disk has written.
                 let now = clock.wallClock
                 try await node.saveIdentity { state in

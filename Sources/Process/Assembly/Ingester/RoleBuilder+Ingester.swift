@@ -19,7 +19,7 @@ extension RoleBuilder {
             flushShare: flushShare,
             logger: logger
         )
-        // The selectors of deletion requests are PromQL.
+        // Pass the PromQL parser, because deletion requests store their selectors as PromQL text.
         node.ingester.readDeletions(from: store) { try Parser.storedMatchers($0) }
         return node
     }

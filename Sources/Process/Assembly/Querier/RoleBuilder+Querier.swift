@@ -24,7 +24,8 @@ extension RoleBuilder {
         querying.losses = losses.copy
         querying.bucketDoubt =
             FirstSweepWait(store: store, losses: losses.copy, clock: clock).warning
-        // After a failover, queries wait until the ingesters have checked the catalog.
+        // After a database failover, queries wait until the ingesters have checked that the catalog still has their
+        // flushed blocks.
         let sleep: @Sendable (Duration) async throws -> Void = { [clock] in
             try await clock.sleep($0)
         }

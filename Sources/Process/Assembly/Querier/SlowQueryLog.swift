@@ -27,7 +27,7 @@ struct SlowQueryLog {
             "memory": "\(query.memory)",
         ]
         if subject.start != .min, subject.end != .max {
-            // Clients choose both start and end, so the difference may need more than 64 bits.
+            // Subtract as `Double`, because the client chooses both times and their difference may overflow `Int64`.
             let length = Double(subject.end) - Double(subject.start)
             metadata["range"] = "\(Duration.milliseconds(length))"
         }

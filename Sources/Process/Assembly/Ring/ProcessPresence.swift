@@ -59,8 +59,8 @@ package struct ProcessPresence: Service {
                 try await store.renewLease(lease, lasting: duration)
                 return lease
             } catch StoreError.leaseLost {
-                // The lease is gone, because the database was restored or the tenant under which leases are stored was
-                // deleted. Acquire a new lease.
+                // The lease is gone: either the database was restored, or the tenant that holds these leases
+                // (`KnownProcess.leaseTenant`) was deleted. Acquire a new lease.
             }
         }
         return try await store.acquireLease(

@@ -35,7 +35,8 @@ package struct RingReport: Sendable {
                 ]
             )
         case .notForgotten(_, let error):
-            // Either the ingester is alive again or the store is unavailable. The next read of the ring shows which.
+            // The removal has failed because the ingester is alive again or because the store is unavailable. Log only
+            // at debug level, because the next read of the ring shows the cause.
             logger.debug("dead ingester not removed from the ring", metadata: ["error": "\(error)"])
         }
     }

@@ -36,7 +36,8 @@ struct TermWatch: Service {
                 tell(try await follower.look(isCheckedLocally: hasChecked))
                 _ = reminder.isDue(while: false)
             } catch {
-                // Other services report a store that does not answer, or that has no schema yet.
+                // Log only if the database refused the check. Other services report a store that does not answer, or
+                // that has no schema yet.
                 guard let cause = (error as? StoreError)?.refusal, reminder.isDue(while: true)
                 else { return }
                 logger.error("the database cannot be used", metadata: ["error": "\(cause)"])

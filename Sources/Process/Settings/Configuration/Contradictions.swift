@@ -144,7 +144,8 @@ enum Contradictions {
                 "expected at least distributor.maxRequestSize, which is \(ByteCount(bytes: size))"
         case "haTracker.failoverTimeout":
             let tracker = settings.roles.haTracker
-            // The poll interval has up to 20% jitter.
+            // Compute the longest time until another distributor learns of a request from the elected replica. The
+            // factor 6/5 allows for up to 20% jitter in the poll interval.
             let known =
                 tracker.updateTimeoutMilliseconds + tracker.updateJitterMilliseconds
                 + tracker.pollMilliseconds * 6 / 5

@@ -59,7 +59,7 @@ struct OpenTelemetryVariables {
         let base = url.prefix { $0 != "?" }
         let hasPath = base.split(separator: "/", omittingEmptySubsequences: false).count > 3
         if origin.name == "OTEL_EXPORTER_OTLP_ENDPOINT" {
-            // The general endpoint serves all signals, each at its own path below it.
+            // The general endpoint is the base URL for traces, metrics and logs, so append the path for traces.
             url = base.dropLast(base.hasSuffix("/") ? 1 : 0) + format.path + url[base.endIndex...]
         } else if origin.name == "OTEL_EXPORTER_OTLP_TRACES_ENDPOINT", !hasPath {
             // OpenTelemetry uses this variable's URL unchanged, but `tracing.endpoint` appends the default path to a

@@ -96,7 +96,7 @@ struct CortexSetting: Sendable {
                 Spelling {
                     $0 == "warn" ? "warning" : $0
                 } cortex: {
-                    // Cortex has only four levels.
+                    // Cortex has only four log levels, so map Engram's other levels to the nearest of them.
                     ["trace": "debug", "notice": "info", "warning": "warn", "critical": "error"][$0]
                         ?? $0
                 }

@@ -80,8 +80,9 @@ package final class BlockUploader: Sendable {
     /// - Throws: `StoreError`. Unless `source` is `.database`, it also throws the errors of the bucket and
     ///   ``NotOwner``.
     package func place(_ block: NewBlock, from source: Source) async throws -> NewBlock {
-        // A restored catalog may contain a block with the same bytes, and that block's object may have been retired or
-        // removed after the backup. The new block must not depend on that object, so its bytes go into the database.
+        // A restored catalog may already contain a block with the same bytes. That block's object may have been retired
+        // or removed after the backup was made. The new block must not depend on that object, so store the bytes in the
+        // database.
         if isRecovery, let same = try await bucket.catalog.currentRecords(of: [block.record]).first
         {
             _ = try await bucket.catalog.moveBack(same, body: block.body)

@@ -9,7 +9,7 @@ public struct RefusedWrites: Sendable, Equatable {
     public internal(set) var requests = 0
     /// The number of samples and native histograms in those requests that could be decoded.
     public internal(set) var samples = 0
-    /// The error message that the first client received.
+    /// The error message of the first refused request in this report.
     public internal(set) var error = ""
 }
 

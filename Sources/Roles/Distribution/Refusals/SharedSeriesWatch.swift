@@ -111,8 +111,9 @@ final class SharedSeriesWatch: Sendable {
             if span.last &- span.first < Self.jobTime { restarts = known.restarts }
         }
         if let known, known.isRestarted(by: sample) { restarts = known.restarts + 1 }
-        // Reset the count when a new sampling period begins. Only some series are watched in each period, so this
-        // series may have gone unwatched for a while. Its previous sender may therefore have been long-lived.
+        // Reset the count of restarts when a new sampling period begins. Only some series are watched in each period,
+        // so this series may have gone unwatched for a while. Its previous sender may then look short-lived although it
+        // has run for a long time.
         if sample.period != known?.last.period { restarts = 0 }
         if abs(now - queuedAt) >= Self.comparisonInterval, queue(key, of: tenant) { queuedAt = now }
         let others = (known?.senders ?? []).filter { $0 != span.sender }.suffix(Self.maximumSenders)

@@ -20,7 +20,9 @@ struct ObjectDescription: BucketDocument, Equatable {
         }.map(\.name)
     }
 
-    /// Creates a default for an object without a description; every deletion applies to it.
+    /// Creates a default description for an object that has none.
+    ///
+    /// It lists no deletion request as applied, so every request still has to be applied to the object.
     init(guessing tenant: TenantID) {
         self.tenant = tenant
         level = CompactionPlan.dayLevel

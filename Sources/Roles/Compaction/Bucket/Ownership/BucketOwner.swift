@@ -146,7 +146,9 @@ package struct BucketOwner: Sendable {
         }
     }
 
-    /// Throws unless the configured bucket has the objects of all blocks that were moved to the bucket at `location`.
+    /// Throws unless the configured bucket has the object of every moved block.
+    ///
+    /// - Parameter location: The previous bucket, to which the blocks were moved.
     private func requireCopy(of location: String) async throws {
         var last = ""
         while true {

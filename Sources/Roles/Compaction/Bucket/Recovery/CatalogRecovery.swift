@@ -61,8 +61,8 @@ package struct CatalogRecovery: Sendable {
 
     /// Whether a live block refers to an object.
     ///
-    /// It is not enough that the catalog knows the object: a backup from the middle of a merge has staged blocks that
-    /// will never become live.
+    /// It is not enough that the catalog knows the object. A backup that was made during a merge contains staged
+    /// blocks, which will never become live.
     func isLive(_ key: String) async throws -> Bool {
         guard let block = try await bucket.catalog.lookUp([key]).named.first else { return false }
         return try await store.blocks(of: block.tenant, overlapping: block.range)
@@ -254,7 +254,8 @@ package struct CatalogRecovery: Sendable {
     private func reclaim(_ state: BucketState) async throws {
         let owner = BucketOwner(bucket)
         guard !bucket.settings.isReadOnly else { return }
-        // A database that has seen another database renew the owner mark is a copy, even if that owner is down now.
+        // Do not reclaim the bucket if this database has seen another database renew the owner mark (`.rival`). That
+        // proves that this database is a copy, even if the other database is down now.
         let right = try await owner.right(in: state)
         guard right != .owner, right != .copy(.rival) else { return }
         try await owner.succeed(to: state.keys)

@@ -34,7 +34,8 @@ struct FoundBlock: Sendable {
         let isDescribed = description != nil
         guard size > 0 else { throw CompactionError.damaged(block: id, cause: "\(key) is empty") }
         if !isDescribed, let tenants {
-            // The id is a hash of the bytes and the tenant, so a match proves both.
+            // Find the tenant by trying candidates. A block's ID is a hash of its bytes and its tenant, so a matching
+            // hash proves that the bytes are intact and that the candidate is the right tenant.
             var record = BlockRecord(id, of: .anonymous)
             (record.objectKey, record.size) = (key, size)
             let body = try await objects.read([BlockRead(record, ranges: [0..<size])], for: nil)[0][

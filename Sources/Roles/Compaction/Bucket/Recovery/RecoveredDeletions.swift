@@ -58,7 +58,7 @@ struct RecoveredDeletions: Sendable {
                 unconfirmed.filter { !known.contains(ByteString($0.listed.name)) }.map(\.document)
             )
         }
-        // The decisions of an earlier recovery are kept.
+        // Find the deletions that an earlier recovery has undone, so that its decisions stay in force.
         let undone = Set(
             stored.filter { $0.number == 0 && $0.phase == .ordered }.map { ByteString($0.name) }
         )

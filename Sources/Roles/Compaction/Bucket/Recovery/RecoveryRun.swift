@@ -293,8 +293,8 @@ struct RecoveryRun {
         }
         if isDuplicate { report.releasedCount += 1 } else { report.add(record) }
         guard !options.isDryRun else { return }
-        // If this recovery undoes a deletion, have the block's description rewritten. Otherwise the next recovery would
-        // apply that deletion after all.
+        // If this recovery undoes a deletion, enter the block as undescribed, so that its description is written again.
+        // With the old description, the next recovery would apply the undone deletion.
         let isRight = found.isDescribed && !deletions.all.contains(where: \.isUndone)
         try await bucket.catalog.enter(found.block, isDescribed: isRight, insteadOf: lostKey)
     }

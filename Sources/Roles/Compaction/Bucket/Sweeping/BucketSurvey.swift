@@ -70,8 +70,9 @@ package struct BucketSurvey {
             if let record = named[key] {
                 page.named.append((block, record))
             } else if isComplete, earlierImports.contains(key) {
-                // The database may have lost the commit that finished this import. The object may then have the only
-                // copy of its samples, so only a recovery may release it.
+                // The object comes from an import, and the database may have lost the commit that finished that import.
+                // The object may then hold the only copy of its samples. Count it as unknown, so that only a recovery
+                // can release it.
                 page.unknown.append(block)
             } else if released.contains(key) {
                 page.released.append(block)
@@ -121,7 +122,8 @@ package struct BucketSurvey {
             )
         }
         var unknown = own
-        // Read the catalog after listing the bucket, so that a request made meanwhile does not count as unknown.
+        // Read the catalog's deletion requests only after listing the bucket, so that a request that was made during
+        // the listing does not count as unknown.
         let known = Set(
             try await bucket.catalog.deletions(of: nil, overlapping: .all).map {
                 ByteString($0.name)
