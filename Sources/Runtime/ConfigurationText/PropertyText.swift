@@ -23,7 +23,8 @@ package struct PropertyText<Settings>: Sendable {
         text = { type.format($0[keyPath: path]) }
     }
 
-    /// Lifts a property of nested settings to the settings that contain them.
+    /// Wraps the parser and formatter of a property in the nested settings at `path`, so that they work on the
+    /// enclosing settings.
     package init<Part>(
         _ path: any WritableKeyPath<Settings, Part> & Sendable,
         _ property: PropertyText<Part>

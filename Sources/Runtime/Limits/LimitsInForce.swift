@@ -15,7 +15,7 @@ package final class LimitsInForce: Sendable {
         var reasons: [String]
     }
 
-    /// The mutable state, which updates lock so that they run one at a time.
+    /// The mutable state; each update holds its lock, so updates run one at a time.
     ///
     /// Readers use a copy of the state and do not wait for this lock.
     private struct Work {

@@ -93,7 +93,7 @@ package struct TenantOverrides: Sendable, Equatable {
     /// The limits that the file has for a tenant.
     func fileEntry(of tenant: String) -> Entry? { fileEntries[tenant] }
 
-    /// Whether both overrides have the same settings from the file.
+    /// Whether `self` and `other` have the same tenant entries and the same policy from the overrides file.
     func hasSameFile(as other: TenantOverrides) -> Bool {
         fileEntries == other.fileEntries && policy == other.policy
     }

@@ -27,7 +27,8 @@ package final class ReloadSignal: Sendable {
             bufferingPolicy: .bufferingNewest(1)
         )
         await withTaskGroup(of: Void.self) { group in
-            // Start each wait only after the body has returned.
+            // Start each wait only after `body` has returned, so that the time spent in `body` does not shorten the
+            // wait.
             group.addTask {
                 for await _ in pauses where (try? await wait()) != nil { feed.yield() }
             }

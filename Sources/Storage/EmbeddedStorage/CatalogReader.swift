@@ -91,7 +91,8 @@ final class CatalogReader: Sendable {
         {
             return seen.version
         }
-        // The commit count and the time are read before the version, so the version is at least as recent as both.
+        // Read the version after the commit count and the time. The cached version is then at least as recent as the
+        // count and the time that are stored with it.
         let version = try use { try Self.version($0) }
         latest.withLock { $0 = SeenVersion(version: version, commits: commits, time: now) }
         return version

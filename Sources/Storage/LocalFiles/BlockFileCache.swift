@@ -239,7 +239,7 @@ package final class BlockFileCache: BlockBytesCache {
             }
             if offset < size { file.truncate(to: offset) }
         }
-        // The last file may end with an incomplete record, so mark the file as torn; new records then go to a new file.
+        // Mark the last file as torn, because it may end with an incomplete record. New records then go to a new file.
         let held = state.withLock { state in
             state.isLastFileTorn = true
             return state.index.size

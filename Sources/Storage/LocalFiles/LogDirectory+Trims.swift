@@ -29,8 +29,9 @@ extension LogDirectory {
 
     /// Reads the newest ``TenantTrim`` of each tenant.
     ///
-    /// - Parameter next: The number of the segment that is about to be created. If the last segments were removed,
-    ///   their numbers may be used again, so the segment numbers in the trims are capped at `next`.
+    /// - Parameter next: The number of the segment that is about to be created. The segment numbers in the trims are
+    ///   capped at `next`. Otherwise, if the last segments were removed and their numbers are used again, a trim would
+    ///   hide records in the new segments.
     func readTrims(
         before next: UInt64,
         _ calls: LogFileCalls

@@ -41,9 +41,10 @@ enum LogReplay {
         return ReplayReport(report, segment: number, size: size, file.unreadable)
     }
 
-    /// Calls the body with each record of a file that has the form of a segment.
+    /// Calls `body` with each record of a file that has the format of a segment.
     ///
-    /// - Parameter body: Receives a window of the file, the window's offset, and the range of the record in the file.
+    /// - Parameter body: Receives the bytes of the file that are currently buffered, the offset of those bytes in the
+    ///   file, and the byte range of the record in the file.
     static func visitRecords(
         of path: String,
         from start: Int = 0,

@@ -48,7 +48,7 @@ final class ReplayThreads: Sendable {
 private final class ReplayLane: Sendable {
     private struct State {
         var records: [(record: LogRecord, position: LogPosition)] = []
-        /// The total weight of the waiting records.
+        /// The sum of `LogRecord.weight`, a measure of approximate memory use, over the waiting records.
         var weight = 0
         var isClosed = false
         var isReaderAsleep = false

@@ -14,7 +14,7 @@ package final class PostgresConnection {
     private let database: SharedDatabaseState
     /// The value of ``DatabaseState/outageCount`` when the last response arrived.
     private(set) var outageCount = 0
-    /// Whether statements are abandoned when an outage begins.
+    /// Whether a running statement on this connection is abandoned when a database outage begins.
     var endsWithOutage = false
     /// Whether a response on this connection ends an outage; false while the server is still being checked.
     var endsOutage = true

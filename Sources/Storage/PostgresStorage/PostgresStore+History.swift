@@ -109,7 +109,8 @@ extension PostgresStore: StoreHistory {
         let (tenant, range, time) = (deletion.tenant, deletion.range, deletion.requestedAt)
         return try await write(.tenant(tenant)) { connection in
             try connection.lock(Self.historyLock)
-            // Take the same lock as a new deletion request does.
+            // Take the lock that is also taken to add a new deletion request, so that the tenant's requests commit in
+            // the order of their numbers.
             try connection.lock("deletions/\(tenant.name)")
             let inserted = try connection.execute(
                 """
@@ -230,8 +231,12 @@ extension PostgresStore: StoreHistory {
         return true
     }
 
-    /// - Returns: Whether the `progress` of the current term was advanced. It is not advanced if `advancing` does not
-    ///   call for that, or if another process is advancing it at the same time.
+    /// Advances the `progress` of the current term, which marks how far the database has come in that term; see
+    /// `StoreMark`.
+    ///
+    /// - Returns: Whether `progress` was advanced. The result is false if `advancing` is `.never`, or if it is `.ifOld`
+    ///   and the stored value is less than a second old. It is also false if another process is advancing the value at
+    ///   the same time.
     private static func advance(
         _ advancing: StoreStatus.Advance,
         _ connection: PostgresConnection

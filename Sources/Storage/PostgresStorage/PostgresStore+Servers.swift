@@ -30,7 +30,8 @@ extension PostgresStore: ReplicatedStore, PositionExchange {
     package func durability() async throws -> Durability {
         try await transaction(.cluster, readOnly: true) { connection in
             // An unprivileged role sees a row in `pg_stat_replication` for each standby, but cannot see whether the
-            // standby is synchronous. So the query reads that from the server's settings.
+            // standby is synchronous. So the query uses the server's settings to tell whether commits wait for a
+            // standby.
             try connection.query(
                 """
                 select current_setting('fsync')::boolean::integer,

@@ -138,8 +138,10 @@ final class PostgresWorker {
         return connection
     }
 
-    /// - Returns: Whether the transaction may proceed; false if the term that the connection reports differs from that
-    ///   of the server in use.
+    /// Begins a transaction on `connection`.
+    ///
+    /// - Returns: Whether the transaction may proceed; false if the connection reports a different term (see
+    ///   ``StoreHistory``) than the server that the store has chosen.
     private func begin(
         _ scope: RowScope,
         readOnly: Bool,

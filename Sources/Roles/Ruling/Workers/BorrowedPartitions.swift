@@ -4,7 +4,7 @@
 ///
 /// Workers learn of each other through heartbeats that ingesters pass on. Each set of partitions is a mask of 64 bits.
 struct BorrowedPartitions: Sendable {
-    /// What a worker tells the others.
+    /// The state that a worker reports to the other workers.
     struct Heartbeat: Sendable {
         let worker: String
         let isStoreAway: Bool

@@ -53,7 +53,8 @@ package struct WorkerShare: Sendable {
     /// The time at which the last successful renewal was requested, or at which a renewal was last found to be
     /// unnecessary.
     private var renewedAt: Int64?
-    /// The earliest time at which a partition is acquired.
+    /// The time before which this worker acquires no free partition, so that former holders can renew their leases
+    /// after an outage of the store.
     private var acquiresFrom = Int64.min
 
     /// - Parameter worker: Identifies this process among all workers.
@@ -99,7 +100,7 @@ package struct WorkerShare: Sendable {
 
         let names = Set(all.map(\.name))
         let others = names.count { $0.hasPrefix(Self.workers) && $0 != presence }
-        // Rounded up, so that all partitions have a worker.
+        // Round the share up, so that every partition gets a worker.
         let share = (HeldPartition.count + others) / (others + 1)
         let own = partitions.sorted { $0.number < $1.number }
         for (index, partition) in own.enumerated() {

@@ -82,7 +82,7 @@ private enum RetentionRulesText {
         return RetentionRule(selector: selector, matchers: matchers, period: period)
     }
 
-    /// The selector as PromQL prints it.
+    /// Validates a rule's selector, and returns it in the form in which PromQL prints it.
     private static func selector(_ node: YAMLNode, _ place: String) throws(ValueRefusal) -> String {
         guard let text = node.text else {
             throw StructuredValue.refusal(place, "is not a text; put it in single quotes")

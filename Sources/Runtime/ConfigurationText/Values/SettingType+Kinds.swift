@@ -62,7 +62,7 @@ extension SettingType where Value == Int64 {
 }
 
 extension SettingType where Value == Int {
-    /// A size that is shown as a number of bytes, and may be written with a unit.
+    /// A size that may be written with a unit, but is always formatted as a plain number of bytes.
     package static func bytes(_ range: ClosedRange<Int>) -> Self {
         Self(
             "SIZE",
@@ -77,7 +77,7 @@ extension SettingType where Value == Int {
         )
     }
 
-    /// A size whose parsed value is a number of bytes, and which is shown with a unit.
+    /// A size that is parsed to a number of bytes, and formatted with a unit.
     package static func byteCount(_ range: ClosedRange<ByteCount>) -> Self {
         Self(
             "SIZE",

@@ -24,7 +24,7 @@ package struct LimitsReader {
     package struct Value {
         package let key: LimitKey
         package let text: String
-        /// Where it is in the file: `overrides.team-a.max_series_per_user`.
+        /// The path of the value's key in the file, such as `overrides.team-a.max_series_per_user`.
         package let place: String
         package let source: ValueSource
     }

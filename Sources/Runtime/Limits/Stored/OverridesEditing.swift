@@ -82,7 +82,7 @@ package struct OverridesVersion: Sendable, Equatable {
 package enum OverridesError: Error, Equatable {
     /// The edit is wrong or not allowed.
     case refused(String)
-    /// Another change came first; `current` is the version in force.
+    /// The tenant's stored limits do not have the expected version; `current` is the version in force.
     case conflict(current: Int64)
     /// The tenant never had the version.
     case unknownVersion(Int64)

@@ -1,7 +1,10 @@
 package import ClusterInterface
 package import MetricsModel
 
-/// Changes limits in the store: reads them, makes the change, and writes it unless another change came in between.
+/// Changes a tenant's limits in the store.
+///
+/// It reads the stored limits, applies the edit, and writes the result only if nobody else has changed the limits
+/// meanwhile.
 package struct OverridesEditor: OverridesEditing {
     let store: any OverridesStore
     /// The overrides in force, which decide what may be changed.
@@ -125,9 +128,10 @@ package struct OverridesEditor: OverridesEditing {
         try await store.tenantOverrides(of: tenant, through: version, limit: 1).first
     }
 
-    /// Parses the document that a change starts from.
+    /// Parses the stored document to which an edit is applied.
     ///
-    /// A malformed document is an error, except for an operator, whose change then starts from an empty document.
+    /// A malformed document is an error, unless `isOperator` is set. In that case the edit is applied to an empty
+    /// document.
     private func readable(_ row: TenantOverridesRow) throws -> OverridesDocument {
         do {
             return try Self.document(row)

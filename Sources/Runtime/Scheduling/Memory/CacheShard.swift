@@ -44,7 +44,7 @@ struct CacheShard<Key: Hashable & Sendable, Value: Sendable>: Sendable {
     ) -> Int {
         guard size <= limit else { return 0 }
         var evicted = 0
-        // Evict entries until the new value fits. The old value of the same key may be among them.
+        // Evict entries until the new value fits. This may also evict the old value of the same key.
         while self.size - (entries[key]?.size ?? 0) + size > limit {
             guard let entry = removeOne() else { continue }
             evicted += 1

@@ -112,8 +112,8 @@ struct MemoryBook {
         if !requester.use.isWriting, let found = shortage(of: bytes, for: requester, in: nil) {
             return found
         }
-        // Exempt tenants that hold little memory. Just after a large request has ended, the average is so low that even
-        // they can be above it.
+        // Unless memory is exhausted, do not refuse a tenant that holds little memory. Just after a large request has
+        // ended, the average can be so low that even such a tenant is above it.
         guard
             pressure == .exhausted || whole.shares.amount(of: requester.tenant) >= processSize / 32
         else { return nil }

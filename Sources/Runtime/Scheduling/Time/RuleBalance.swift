@@ -11,7 +11,8 @@ struct RuleBalance {
     static let greatestLead: Int64 = 20_000_000
 
     mutating func add(_ nanoseconds: Int64, of tenant: TenantID, byRule: Bool) {
-        // Store no entry for a tenant that has only client queries, because most tenants have no rules.
+        // Store no entry for a tenant that has only client queries. Most tenants have no rules, so this keeps `leads`
+        // small.
         guard byRule || leads[tenant] != nil else { return }
         let before = leads[tenant] ?? -Self.greatestLead
         let lead = min(before + (byRule ? nanoseconds : -nanoseconds), Self.greatestLead)

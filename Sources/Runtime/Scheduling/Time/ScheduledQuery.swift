@@ -38,7 +38,8 @@ package final class ScheduledQuery: EvaluationWorkers {
     private let scheduler: Scheduler
     private let helpers: any EvaluationWorkers
     private let state = Mutex(State())
-    /// When to check next for waiting queries; `Int64.max` while this query is not running.
+    /// The clock reading in nanoseconds at which to check next for waiting queries; `Int64.max` while this query is not
+    /// running.
     private let nextLook = Atomic(Int64.max)
     private let sizeOfWork = Atomic(0)
     private let isSlowedDown = Atomic(false)

@@ -5,9 +5,10 @@ internal import Synchronization
 
 /// Shares threads among the requests of tenants.
 ///
-/// Tasks run in parts; a part is the executor job between two suspension points. The next part comes from the tenant
-/// that has recently used the least compute time. A tenant with no running part gets a thread at once, even if all
-/// cores are busy. The operating system then divides the cores among the threads.
+/// A task runs as a sequence of executor jobs, one from each suspension point to the next; the code calls such a job a
+/// `Part`. The next job comes from the tenant that has recently used the least compute time. A tenant with no running
+/// job gets a thread at once, even if all cores are busy. The operating system then divides the cores among the
+/// threads.
 package final class TenantThreads: Sendable {
     private struct Part {
         let job: UnownedJob
@@ -20,7 +21,10 @@ package final class TenantThreads: Sendable {
     private let freeCount: Atomic<Int>
     private let use: TenantUse
     private let queue: Mutex<TenantQueue<Part>>
-    /// For each thread, the tenant of its running executor job, until that job enqueues another job of the same tenant.
+    /// The threads that are running an executor job but have no follow-up job reserved yet, each with the tenant of its
+    /// job.
+    ///
+    /// A thread's entry is removed when its job enqueues another job of the same tenant.
     private let withoutSuccessor = Mutex<[pthread_t: TenantID]>([:])
     private let active = Mutex(ActiveTenants())
 

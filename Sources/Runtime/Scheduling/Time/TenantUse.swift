@@ -53,7 +53,9 @@ package final class TenantUse: Sendable {
         }
     }
 
-    /// Records that a piece of work has ended, and forgets idle tenants whose time is not above `floor`.
+    /// Records that a piece of the tenant's work has ended.
+    ///
+    /// It also forgets each idle tenant that has used no more compute time than any active tenant.
     package func end(_ tenant: TenantID) {
         state.withLock { state in
             guard let active = state.active[tenant] else { return }

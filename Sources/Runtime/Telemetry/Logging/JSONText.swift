@@ -31,8 +31,8 @@ enum JSONText {
             return size > maxSize
         }
         let shown = end.map { text[..<$0] + "…" } ?? text
-        // Escape DEL and the C1 control characters too, because they could control a terminal that shows the log, just
-        // as the C0 characters that JSON escapes could.
+        // JSON requires escapes only for the C0 control characters. Escape DEL and the C1 control characters too,
+        // because they could also control a terminal that shows the log.
         return shown.jsonQuoted { (0x7F...0x9F).contains($0.value) }
     }
 }

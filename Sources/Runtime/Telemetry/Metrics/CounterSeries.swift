@@ -4,7 +4,7 @@ import Synchronization
 /// A counter that keeps integer increments in an exact sum, and floating-point increments in a separate sum.
 final class CounterSeries: MetricSeriesStorage, CounterHandler, FloatingPointCounterHandler {
     private let whole = Atomic<Int64>(0)
-    /// The bit pattern of a Double; zero until a fraction is added.
+    /// The sum of the floating-point increments, stored as the bit pattern of a `Double`.
     private let fractional = Atomic<UInt64>(0)
 
     /// Adds an amount; a negative one is ignored, since a counter only grows.
