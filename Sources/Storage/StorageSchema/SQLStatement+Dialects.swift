@@ -86,7 +86,7 @@ extension SQLConnection {
     /// Returns an SQL expression for the next number of a counter, to be used in one statement of this transaction.
     ///
     /// PostgreSQL uses a sequence with the counter's name. SQLite either keeps the counter in a table with one row, or
-    /// derives the next number from the rows that the counter has numbered so far.
+    /// continues from the highest number in the table that uses the counter.
     package func next(_ counter: SQLCounter) throws -> SQLStatement {
         if dialect == .postgres {
             // Skip `raiseSequences()` for lease epochs and election versions, because these numbers are requested

@@ -32,7 +32,10 @@ struct ConfigurationFlags: ParsableArguments {
     /// Whether a flag is given, such as `--config`.
     func has(_ flag: String) -> Bool { arguments.contains { $0.prefix { $0 != "=" } == flag } }
 
-    /// The flags of all configuration keys when generating a completion script; otherwise a single placeholder flag.
+    /// The flag names that are declared to the argument parser.
+    ///
+    /// While a shell completion script is generated, these are the flags of all configuration keys. Otherwise a single
+    /// placeholder flag stands for all of them in help texts.
     private static var keys: NameSpecification {
         guard CompletionShell.requesting != nil else { return .customLong("section-some-key") }
         return NameSpecification(

@@ -29,8 +29,9 @@ package struct Examination: Sendable {
     private static let withoutStore =
         "Not examined, because the store cannot be read: the ring, the processes, rules, alerts and compaction."
 
-    /// The problems that were found, the summary to show if there are none, and, for a cluster, the number of further
-    /// failures that it tolerates (``RingChecks/margin``).
+    /// The problems that were found, the summary to show if there are none, and a cluster's ``RingChecks/margin``.
+    ///
+    /// The margin is a sentence that says how many more failures the cluster can tolerate.
     private typealias Findings = (problems: [Problem], scope: String, margin: String?)
 
     package init(store: any SQLStore, singleURL: String) {

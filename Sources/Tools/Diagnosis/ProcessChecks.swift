@@ -24,7 +24,9 @@ struct ProcessChecks {
 
     // MARK: State
 
-    /// The problem for the first reason found why the process is not fully operational; nil if there is none.
+    /// The problem that keeps the process from being fully operational; nil if there is none.
+    ///
+    /// If there are several such problems, only the first one that is found is returned.
     private var state: Problem? {
         if let failure = report.failure { return unreachable(failure) }
         let reasons = report.reasons.joined(separator: "; ")

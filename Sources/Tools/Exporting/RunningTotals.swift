@@ -10,10 +10,11 @@ struct RunningTotals {
 
     /// Converts the next deltas of a series to running totals.
     ///
-    /// Each counter begins with a sample of value zero at the start timestamp of its first delta.
+    /// Each counter begins with a sample of value zero. That sample is at the start timestamp of the first delta, or 1
+    /// ms before the delta if the start is unknown.
     ///
-    /// - Parameter earliest: The earliest allowed time for that zero sample. If the first delta is at exactly this
-    ///   time, the delta is moved 1 ms later to make room for the zero sample.
+    /// - Parameter earliest: The earliest allowed time for the zero sample. If the first delta is at exactly this time,
+    ///   the delta is moved 1 ms later to make room for the zero sample.
     mutating func convert(_ series: inout HistoryReader.Series, earliest: Int64) {
         let (floats, histograms) = (series.samples, series.samples.histograms)
         var deltas = zip(floats.timestamps, floats.values).map {

@@ -57,7 +57,10 @@ extension SQLStore {
         BlockBodyReader(catalog: objectCatalog, bucket: memory.bucket.withLock { $0 })
     }
 
-    /// Publishes a block from an ingester that has flushed its samples for every deletion request.
+    /// Publishes a block from an ingester that has missed no deletion request.
+    ///
+    /// Such an ingester has already flushed for every request that is no longer pending, so those requests do not apply
+    /// to the block.
     private static func publish(
         _ block: NewBlock,
         _ connection: Connection,

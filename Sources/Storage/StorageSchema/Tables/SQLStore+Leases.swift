@@ -48,7 +48,8 @@ extension SQLStore {
         }
     }
 
-    /// Throws unless the lease's epoch is current, and keeps it current until the transaction ends.
+    /// Throws unless `lease` still has the stored epoch, and locks its row so that nobody can take it over until the
+    /// transaction ends.
     static func require(_ lease: Lease, _ connection: Connection) throws {
         let epochs = try connection.query(
             """

@@ -1,9 +1,9 @@
 extension SQLStore {
     /// Prepares a restored database for use by processes that have seen a later state of it.
     ///
-    /// The sequences for leases, deletions, elections and limits skip ahead, so that they never repeat a number that a
-    /// process already knows. The HA elections are also deleted, so that the replicas are elected again. An SQLite file
-    /// needs no preparation, because no process keeps running while the file is replaced.
+    /// The sequences for leases, deletions, elections, limits and rule groups skip ahead, so that they never repeat a
+    /// number that a process already knows. The HA elections are also deleted, so that the replicas are elected again.
+    /// An SQLite file needs no preparation, because no process keeps running while the file is replaced.
     package func skipKnownNumbers() async throws {
         try await write(.allTenants) { connection in
             guard connection.dialect == .postgres else { return }

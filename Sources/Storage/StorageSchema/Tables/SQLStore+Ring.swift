@@ -87,8 +87,9 @@ extension SQLStore {
         ) > 0
     }
 
-    /// The SQL assignments that record when a member's placement changed, so that a process that reads the ring only
-    /// later can still tell.
+    /// The SQL assignments that record when a member's placement in the ring changed.
+    ///
+    /// These times are for processes that were not reading the ring when the change happened.
     ///
     /// Each update sets `placed_at` to the current time for as long as the stored row is not eligible for tenant
     /// shards. So `placed_at` ends up as the time at which the member became eligible.
@@ -122,7 +123,8 @@ extension SQLStore {
     /// another epoch, the call throws `StoreError.fenced`.
     package func unregister(_ member: RingMember) async throws {
         try await write(.allTenants) { connection in
-            // Find the highest number such that no deletion request up to that number, of any tenant, is still pending.
+            // Find the number just below the oldest pending deletion request of any tenant. If no request is pending,
+            // use the number of the newest request.
             let processed = try connection.query(
                 """
                 select coalesce(min(case when phase = 'ordered' then number - 1 end), max(number), 0)

@@ -5,9 +5,9 @@ internal import MetricsModel
 extension SQLStore {
     private typealias Difference = (tenant: TenantID, day: Int64, missing: Int64)
 
-    /// The factor by which the duration of a check is multiplied to get the pause before the next check.
+    /// The ratio of the pause after a check to the duration of that check.
     ///
-    /// The factor is large so that checks add little load to the database.
+    /// The ratio is large so that checks add little load to the database.
     private static var checkPause: Int64 { 1000 }
     /// The maximum number of per-tenant losses to record; above it, a single loss is recorded for all tenants.
     private static var maximumLosses: Int { 100 }

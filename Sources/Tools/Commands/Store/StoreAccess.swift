@@ -119,8 +119,8 @@ struct StoreAccess: Sendable {
 
     /// An editor for the limits in the store.
     ///
-    /// The editor acts as an operator, so it may change any limit, even one that the overrides file does not allow
-    /// tenants to change.
+    /// The editor acts as an operator, so it may change any limit, even one that the overrides file does not allow the
+    /// API to change.
     var overridesEditor: some OverridesEditing {
         OverridesEditor(
             store: opened.kind,

@@ -27,8 +27,9 @@ struct LogSegments {
             checkpoint == nil && (Self.numbered(folder, prefix: "").first?.number ?? 0) > 0
         let first = segments.count
         add(folder, after: checkpoint?.number)
-        // Prometheus starts a new segment before it repairs the previous one. So the last non-empty segment may end
-        // with an incomplete record even if empty segments follow, and it also counts as the newest.
+        // Set `isNewest` on the last non-empty segment and on the empty segments after it. Prometheus starts a new
+        // segment before it repairs the previous one, so a segment may end with an incomplete record even if empty
+        // segments follow.
         let newest = segments[first...].lastIndex { $0.size > 0 } ?? first
         for index in newest..<segments.count { segments[index].isNewest = true }
     }

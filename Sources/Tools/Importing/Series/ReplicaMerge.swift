@@ -122,8 +122,10 @@ private struct Line {
         hasCountingHistograms || !zip(values, values.dropFirst()).contains { $0 > $1 }
     }
 
-    /// The times of this replica's staleness markers that another replica contradicts, because it still scraped the
-    /// series just afterwards.
+    /// The times of this replica's staleness markers that are contradicted by another replica.
+    ///
+    /// A marker is contradicted if another replica has a real sample of the series within about one scrape interval
+    /// after the marker.
     func markers(contradictedBy lines: [Line], except own: Int) -> [Int64] {
         let markers = times.indices.filter { StaleMarker.isMarker(values[$0]) }.map { times[$0] }
         guard !markers.isEmpty else { return [] }

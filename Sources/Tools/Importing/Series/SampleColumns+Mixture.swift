@@ -3,9 +3,9 @@ internal import MetricsModel
 extension SampleColumns {
     /// Whether the values alternate between up to `limit` counters, as when several senders write to one series.
     ///
-    /// Each value is assigned to the counter with the greatest last value that does not exceed it. If the last values
-    /// of all counters are greater, the value begins a new counter. With real resets, the series decreases only once
-    /// for each new counter. With interleaved counters, it decreases many times.
+    /// The method sorts the values into counters. Each value continues the counter whose last value is the closest one
+    /// at or below it. If there is no such counter, the value begins a new counter. With real resets, the series
+    /// decreases only once for each new counter. With interleaved counters, it decreases many times.
     func jumpsBetweenCounters(atMost limit: Int) -> Bool {
         guard histograms.values.first?.resetHint != .gauge else { return false }
         // The last value of each counter, descending.

@@ -5,8 +5,8 @@ extension HistogramColumns {
     /// Marks each histogram without a reset hint as "not a reset" if it continues the previous histogram's counts.
     ///
     /// Scripts expect the storage to do this. A histogram that does not continue the previous one keeps the hint
-    /// `unknown`. This matches Prometheus, which begins a new chunk there and reports `unknown` for the first histogram
-    /// of a chunk.
+    /// `unknown`. This matches Prometheus, which begins a new chunk at such a histogram and reports `unknown` for the
+    /// first histogram of a chunk.
     ///
     /// - Parameter breaks: The times in milliseconds of the samples that are not histograms. The first histogram after
     ///   such a sample keeps its hint.

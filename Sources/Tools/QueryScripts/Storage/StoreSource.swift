@@ -53,7 +53,7 @@ private struct OneIngester: IngesterDirectory {
     }
 }
 
-/// Does the work on the caller's thread, because a script has nothing else to do.
+/// Runs work on the caller's thread, because a script has no other work that this could block.
 private struct CallersThread: WorkerPool {
     func run<Value: Sendable>(
         _ work: @escaping @Sendable () throws -> Value
