@@ -7,8 +7,9 @@ package import RemoteReading
 package protocol ExportOutput: AnyObject {
     /// Whether the format has exemplars and metadata.
     var holdsAnnotations: Bool { get }
-    /// The number of samples that were written; `size` is the number of bytes.
+    /// The number of samples that were written.
     var sampleCount: Int { get }
+    /// The number of bytes that were written.
     var size: Int { get }
     /// Samples that the format cannot hold, not counting stale markers.
     var omittedCount: Int { get }

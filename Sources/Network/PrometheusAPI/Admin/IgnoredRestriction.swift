@@ -3,12 +3,12 @@
 /// Routes ignore unknown parameters, as in Prometheus, because clients and proxies add their own. But a route that
 /// ignored a misspelled `dry_run` or `start` would delete data that the client wants to keep.
 enum IgnoredRestriction {
-    /// Such names, in lower case and without punctuation.
+    /// The parameter names that suggest a restriction, in lower case and without punctuation.
     private static let names = [
         "dry", "dryrun", "preview", "match", "matcher", "matchers", "selector", "selectors",
         "extralabel", "extrafilters", "mint", "maxt", "olderthan",
     ]
-    /// The words for the ends of a time range, which are such names alone and with one of the `timeSuffixes`.
+    /// The words for the ends of a time range, which suggest a restriction if one of the `timeSuffixes` follows.
     private static let bounds = [
         "start", "begin", "from", "since", "after", "min", "end", "stop", "to", "until", "before",
         "max",

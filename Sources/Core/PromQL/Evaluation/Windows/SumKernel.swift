@@ -9,8 +9,8 @@ internal import MetricsModel
 /// Each window contains exactly one time that is a multiple of the window length, and that time is the split point. The
 /// sum before the split point is precomputed for each possible first sample, and the sum after it is kept as a running
 /// sum. So the cost of a step does not depend on the length of the window, and the result at a step does not depend on
-/// the steps before. Because rounding errors are compensated, the result is the same as if the samples were added in
-/// order of time.
+/// the steps before. Rounding errors are compensated, so the split changes the result only in rare cases, such as
+/// large values that cancel each other.
 struct SumKernel: WindowKernel {
     let isAverage: Bool
     private var series: FloatSeries
