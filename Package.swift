@@ -285,10 +285,11 @@ let network = layer("Network") {
         "PrometheusAPI",
         [
             "AccessControl", "CZlib", "CZstd", "ChunkCoding", "ClusterInterface", "Compaction",
-            "Distribution", "HashRing", "Ingestion", "JSONCoding", "Limits", "MetricsModel", "OTLP",
-            "PromQL", "Querying", "RemoteWrite", "Ruling", "Scheduling", "Telemetry", "TextFormats",
-            "Traffic", "WebInterface", httpTypes, hummingbird, hummingbirdCore, hummingbirdHTTP2,
-            lifecycle, logging, metrics, nioCore, nioHTTP1, nioHTTP2, nioTLS,
+            "ConfigurationText", "Distribution", "HashRing", "Ingestion", "JSONCoding", "Limits",
+            "MetricsModel", "OTLP", "PromQL", "Querying", "RemoteWrite", "Ruling", "Scheduling",
+            "Telemetry", "TextFormats", "Traffic", "WebInterface", httpTypes, hummingbird,
+            hummingbirdCore, hummingbirdHTTP2, lifecycle, logging, metrics, nioCore, nioHTTP1,
+            nioHTTP2, nioTLS,
         ]
     )
     plain("OutgoingHTTP", ["AccessControl", "Machine", httpClient, nioCore, nioHTTP1, nioSSL])

@@ -122,7 +122,8 @@ package struct DeletionAPI: Sendable {
         _ parameters: QueryParameterReader
     ) async throws -> Response {
         try IgnoredRestriction.refuse(
-            in: parameters.undeclaredNames,
+            in: parameters,
+            of: tenant,
             hint: "the parameters are match[], start, end and dry_run"
         )
         guard !parameters.bareNames.contains("dry_run") else {
@@ -142,12 +143,21 @@ package struct DeletionAPI: Sendable {
             )
         }
         var range = try parameters.range()
+        // A past time in milliseconds is far in the future if it is read as seconds, so it would not limit the deletion.
+        if (IgnoredRestriction.earliestTime..<parameters.now).contains(range.end / 1000) {
+            throw APIError.badParameter(
+                "end",
+                "the time is in milliseconds, but must be in seconds"
+            )
+        }
         // End the range at the current time, so that samples with later timestamps are not deleted.
         range.end = min(range.end, parameters.now + 1)
         guard !range.isEmpty else {
             throw APIError.badParameter("start", "the range begins in the future")
         }
-        if try parameters.flag("dry_run") {
+        // If the parameter is repeated, one value that asks for a dry run is enough.
+        let isAsked = parameters.all("dry_run").contains { $0 == "1" || $0 == "true" }
+        if try parameters.flag("dry_run") || isAsked {
             return .json(
                 preview(
                     try await querier.preview(of: tenant, matching: selectors, in: range),
@@ -169,7 +179,8 @@ package struct DeletionAPI: Sendable {
         _ parameters: QueryParameterReader
     ) async throws -> Response {
         try IgnoredRestriction.refuse(
-            in: parameters.undeclaredNames,
+            in: parameters,
+            of: tenant,
             hint: "this route always deletes the whole tenant"
         )
         _ = try await order(

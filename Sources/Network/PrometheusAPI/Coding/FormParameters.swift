@@ -49,8 +49,8 @@ struct FormParameters {
         return pairs.filter { $0.name == name }.map(\.value)
     }
 
-    /// The names that the route does not declare, in the order of the request.
-    var undeclaredNames: [String] { pairs.map(\.name).filter { !isDeclared($0) } }
+    /// The parameters that the route does not declare, in the order of the request.
+    var undeclared: [(name: String, value: String)] { pairs.filter { !isDeclared($0.name) } }
 
     private func isDeclared(_ name: String) -> Bool {
         declared?.contains { $0.name == name } ?? true

@@ -33,7 +33,7 @@ struct QueryParameterReader {
     /// All values of the parameter `name`, in order.
     func all(_ name: String) -> [String] { form.all(name) }
 
-    var undeclaredNames: [String] { form.undeclaredNames }
+    var undeclared: [(name: String, value: String)] { form.undeclared }
     var bareNames: [String] { form.bareNames }
 
     /// True for `1` and `true`; false for `0`, `false` and a missing parameter.

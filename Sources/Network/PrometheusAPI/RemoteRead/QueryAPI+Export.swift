@@ -42,7 +42,7 @@ extension QueryAPI {
         }
         // Refuse unknown parameters. VictoriaMetrics supports more parameters than this route, and silently ignoring
         // one would mislead the client.
-        if let name = parameters.undeclaredNames.first {
+        if let name = parameters.undeclared.first?.name {
             throw APIError(
                 .badData,
                 "\"\(name.prefix(100))\" is not a parameter; parameters are match[], start and end"

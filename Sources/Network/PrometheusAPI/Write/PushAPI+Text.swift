@@ -101,7 +101,7 @@ extension PushAPI {
         }
         let parameters = FormParameters(urlOf: request, context)
         // Refuse unknown parameters, because ignoring a misspelled one would store the wrong series or times.
-        if let name = parameters.undeclaredNames.first {
+        if let name = parameters.undeclared.first?.name {
             throw WriteFailure(
                 .badRequest,
                 "\"\(name.prefix(100))\" is not a parameter; parameters are extra_label and timestamp"

@@ -139,6 +139,13 @@ enum TemporaryStore {
             ("match[]=up&dryRun=true", "a", 400), ("match[]=up&from=1", "a", 400),
             ("match[]=up&to=1", "a", 400), ("match[]=up&Start=1", "a", 400),
             ("match[]=up&end_time=1", "a", 400), ("match[]=up&extra_label=a=b", "a", 400),
+            ("match[]=up&dyr_run=1", "a", 400), ("match[]=up&amp;dry_run=1", "a", 400),
+            (#"match[]=up&{"dry_run":true}"#, "a", 400), ("match[]=up&tenant=b", "a", 400),
+            ("match[]=up&strat=1600000000", "a", 400),
+            ("match[]=up&edn=2020-01-01T00:00:00Z", "a", 400),
+            ("match[]=up&end=1600000000000", "a", 400),
+            ("match[]=up&dry_run=&dry_run=1", "a", 200),
+            ("match[]=up&dry_run=0&dry_run=1", "a", 200),
         ] as [(String, String?, Int)]
     )
     func `a wrong request deletes nothing`(
@@ -153,7 +160,7 @@ enum TemporaryStore {
         }
     }
 
-    @Test(arguments: ["dry_run=1", "match[]=up", "end=1"])
+    @Test(arguments: ["dry_run=1", "match[]=up", "end=1", "tenant_id=b"])
     func `a tenant is not deleted if the request asks for less`(form: String) async throws {
         try await serve { client async throws in
             #expect(try await client.post("/purger/delete_tenant", form, tenant: "a").status == 400)
@@ -164,7 +171,9 @@ enum TemporaryStore {
 
     @Test func `parameters that restrict nothing are ignored`() async throws {
         try await serve { client async throws in
-            let form = "match[]=up&timeout=30s&_=1&token=x&endpoint=a&dry_run="
+            let form =
+                "match[]=up&timeout=30s&_=1&token=x&endpoint=a&dry_run="
+                + "&env=prod&id=7&tenant=a&end=9999999999999"
             #expect(try await client.post(Self.path, form, tenant: "a").status == 204)
         }
     }
