@@ -1,3 +1,4 @@
+internal import ClusterInterface
 internal import Foundation
 internal import MetricsModel
 internal import QueryClient
@@ -16,6 +17,8 @@ struct RuleBackfill {
         var queryOffset: Int64
         /// The maximum number of series per evaluation; 0 for no limit.
         var limit: Int
+        /// The tenant's pending deletion requests.
+        var deletions: DeletionRules
         /// The series that had a sample at the last evaluation written so far; each gets a staleness marker if it does
         /// not continue.
         var open: Set<Labels> = []
@@ -47,7 +50,13 @@ struct RuleBackfill {
     ///   - fileName: The name of the rule file. It is needed because a server derives a group's evaluation times from
     ///     the names of the file and the group.
     ///   - known: The groups that the server evaluates.
-    init(_ parts: [RuleFile.Part], fileName: String, known: [SeriesServer.RuleGroup]) throws {
+    ///   - deletions: The tenant's pending deletion requests.
+    init(
+        _ parts: [RuleFile.Part],
+        fileName: String,
+        known: [SeriesServer.RuleGroup],
+        deletions: DeletionRules
+    ) throws {
         let stem = URL(fileURLWithPath: fileName).deletingPathExtension().lastPathComponent
         let groups = parts.flatMap { part in part.documents.map { (part.namespace, $0.group) } }
         if groups.contains(where: { $1.objective != nil }) {
@@ -69,7 +78,8 @@ struct RuleBackfill {
                     rule: rule,
                     schedule: schedule,
                     queryOffset: group.queryOffset ?? 0,
-                    limit: max(0, group.limit)
+                    limit: max(0, group.limit),
+                    deletions: deletions
                 )
             }
         }
@@ -153,6 +163,7 @@ extension RuleBackfill.Recording {
             note(warnings)
             let times = first - queryOffset...last - queryOffset
             let samples = try samples(of: series, times)
+            try checkDeletions(samples)
             try await write(samples, on: server)
         } catch is SeriesServer.TooLarge where first < last {
             let half = (last - first) / schedule.interval / 2 * schedule.interval
@@ -228,6 +239,19 @@ extension RuleBackfill.Recording {
         for sample in values.values.joined() { counts[sample.timestamp, default: 0] += 1 }
         if let most = counts.values.max(), most > limit {
             throw failure("exceeded limit of \(limit) with \(most) series")
+        }
+    }
+
+    /// Fails if a pending deletion request covers one of the samples, which the server would accept and then delete.
+    private func checkDeletions(_ series: [(Labels, [Sample])]) throws {
+        for (labels, samples) in series {
+            for (number, range) in deletions.orders(on: labels, in: .memory)
+            where samples.contains(where: { range.contains($0.timestamp) }) {
+                throw failure(
+                    "deletion request \(number) is pending, and would delete the results too\n"
+                        + "Try again after the next run of the compactors (compactor.interval)."
+                )
+            }
         }
     }
 

@@ -67,14 +67,21 @@ extension RulesCommand {
                 guard let first = start ?? since, start == nil || since == nil else {
                     throw ValidationError("backfill needs either --start TIME or --since DURATION")
                 }
-                let last = end ?? SystemClock.now()
-                guard first <= last else { throw ValidationError("--end is before --start") }
-                return first...last
+                guard first <= end ?? .max else { throw ValidationError("--end is before --start") }
+                let now = SystemClock.now()
+                guard first <= now else { throw ValidationError("--start is in the future") }
+                // Results for future times would lack their input, and would block the results of the live rule.
+                return first...min(end ?? now, now)
             }
         }
 
         func run() async throws {
             let times = try times
+            if let end, end > times.upperBound {
+                printError(
+                    "Warning: --end is in the future, so the backfill ends at the current time\n"
+                )
+            }
             let server = try RuleServer(options)
             let parts = try RulesCommand.file(at: file).parts
             let writing =
@@ -86,10 +93,16 @@ extension RulesCommand {
                 token: server.token,
                 environment: ProcessInfo.processInfo.environment
             ) { connection in
+                // Ignore errors, because other servers lack this route, and a token may lack the scope `admin`.
+                let deletions = try? await connection.get(
+                    "admin/tsdb/deletions",
+                    as: [ListedDeletion].self
+                )
                 var backfill = try RuleBackfill(
                     parts,
                     fileName: URL(fileURLWithPath: file).lastPathComponent,
-                    known: (try? await connection.ruleGroups()) ?? []
+                    known: (try? await connection.ruleGroups()) ?? [],
+                    deletions: try ListedDeletion.pending(in: deletions ?? [])
                 )
                 // Ignore errors, because servers other than Engram and earlier versions of Engram do not have this
                 // route.

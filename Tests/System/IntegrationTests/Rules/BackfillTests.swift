@@ -124,6 +124,40 @@ extension IntegrationTests.BackfillTests {
         #expect(try engram.stop() == 0)
     }
 
+    @Test func `nothing is written into the future or under a pending deletion`() throws {
+        let engram = try EngramProcess.single(["--compactor-interval", "1h"])
+        let folder = try ScratchFolder("backfill")
+        func backfill(_ name: String, until end: Int64) throws -> CommandRun {
+            try folder.write(
+                "groups: [{name: g, rules: [{record: \(name), expr: vector(1)}]}]",
+                to: "new.yml"
+            )
+            return try CommandRun([
+                "rules", "backfill", folder.file("new.yml"), "--url",
+                "http://127.0.0.1:\(engram.port)",
+                "--since", "30m", "--end", "\(end / 1000)",
+            ])
+        }
+        let now = Moment.now
+        let future = try backfill("a", until: now + 9 * Self.minute)
+        #expect(future.status == 0 && future.text.contains("in the future"), "\(future.text)")
+        let finished = Moment.now
+        let stored = try engram.queries().samples(
+            "a",
+            now - 30 * Self.minute...now + 9 * Self.minute
+        )
+        #expect(try #require(stored.first?.values?.last).timestamp <= finished)
+
+        let start = (now - 10 * Self.minute) / 1000
+        let path = "/api/v1/admin/tsdb/delete_series?match%5B%5D=b&start=\(start)"
+        try #require(try engram.send(HTTPRequest.post(path)).isSuccess)
+        let covered = try backfill("b", until: now)
+        #expect(covered.status == 1 && covered.text.contains("is pending"), "\(covered.text)")
+        #expect(try backfill("b", until: now - 11 * Self.minute).status == 0)
+        #expect(try backfill("c", until: now).status == 0)
+        #expect(try engram.stop() == 0)
+    }
+
     @Test func `too old samples and rules that read themselves are explained`() throws {
         let engram = try EngramProcess.single(["--limits-late-window", "10m"])
         let folder = try ScratchFolder("backfill")
