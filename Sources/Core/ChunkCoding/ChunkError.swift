@@ -1,6 +1,6 @@
 /// Why bytes cannot be decoded as a chunk or as one of its columns.
 ///
-/// Offsets count from the first byte that was passed to the decoder which throws.
+/// Offsets are relative to the start of the input of the decoder that threw the error.
 public enum ChunkError: Error, Equatable, Sendable {
     /// A field of `needed` bytes starts at `offset`, where only `available` bytes are left.
     case truncated(offset: Int, needed: Int, available: Int)

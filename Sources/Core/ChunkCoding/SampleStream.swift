@@ -52,7 +52,8 @@ public enum SampleStream {
                 position &+= 1
             }
         }
-        // An unchanged value is not handled as a special case, because the CPU could not predict that branch.
+        // An unchanged value goes through the same code as any other, because the CPU could not predict a branch that
+        // tests for it.
         let below = (change.trailingZeroBitCount &>> 3) & 7
         let size = 8 &- below &- (change.leadingZeroBitCount &>> 3)
         control |= UInt8(truncatingIfNeeded: below &<< 4 | size)
@@ -190,7 +191,9 @@ public enum SampleStream {
         return (timestamps.count, position)
     }
 
-    /// Reads of whole words may reach this many bytes past the end of a stream.
+    /// The number of padding bytes after a stream.
+    ///
+    /// The decoder loads eight bytes at a time, and may therefore read past the stream's last sample.
     static let padding = 8
 
     /// Whether an open chunk is an earlier state of another one, before later samples were appended.

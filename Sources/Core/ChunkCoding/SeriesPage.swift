@@ -12,7 +12,7 @@ public import MetricsModel
 public struct SeriesPage: Sendable {
     /// The fingerprint of each item, in ascending order.
     public let fingerprints: [Fingerprint]
-    /// The end of each item in ``bytes``.
+    /// For each item, the offset in ``bytes`` at which it ends.
     public let ends: [UInt32]
     /// All items.
     public let bytes: [UInt8]
@@ -56,7 +56,8 @@ public struct SeriesPage: Sendable {
 public struct SeriesItemWriter {
     private let target: UnsafeMutableRawBufferPointer
     private var position = 0
-    /// The start of the chunk that was written last.
+    /// The offset in `target` of the most recently written chunk; chunks fill the buffer from its end towards the
+    /// front.
     private var chunksStart: Int
 
     init(_ target: UnsafeMutableBufferPointer<UInt8>) {

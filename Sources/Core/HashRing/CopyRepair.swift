@@ -1,4 +1,4 @@
-/// Decides when an ingester flushes early, because other members lack copies of its samples.
+/// Decides when an ingester flushes early because other members lack copies of its samples.
 ///
 /// Samples in a block no longer depend on ingester replicas, so a flush makes the missing copies unnecessary. All times
 /// are milliseconds of a monotonic clock.
@@ -6,9 +6,11 @@ package struct CopyRepair: Sendable {
     /// Why a flush is due.
     package struct Cause: Sendable, Hashable, CustomStringConvertible {
         package enum Kind: Sendable {
-            /// The member is dead, so some samples have only one copy.
+            /// A member has died, so the samples that it held have lost one copy.
             case death
-            /// No process writes to the dead member any more, so ``DeadMembers`` can remove it once this flush is done.
+            /// A member has been dead for so long that no process writes to it any more.
+            ///
+            /// ``DeadMembers`` can remove the member once the other members have done this flush.
             case removal
             /// The member accepts writes again after a crash, or after a period with too few members for full replication.
             case arrival
@@ -20,9 +22,9 @@ package struct CopyRepair: Sendable {
 
         /// The affected member; nil for disconnections and reconnections.
         ///
-        /// Without a member name, the disconnections of all members count as one cause and share one cooldown, and so
-        /// do the reconnections. Otherwise an overload, in which writes to every member time out, would cause one flush
-        /// per member.
+        /// Because they name no member, all disconnections count as one cause and share one cooldown. The same holds
+        /// for reconnections. With a separate cause for each member, an overload that makes all writes time out would
+        /// trigger one flush per member.
         package let instance: String?
         package let kind: Kind
 
@@ -146,7 +148,10 @@ package struct CopyRepair: Sendable {
         }
     }
 
-    /// Records that a flush is needed, keeping the earliest time so that a crash-looping member cannot postpone it forever.
+    /// Records that `cause` requires a flush at `time`.
+    ///
+    /// If a flush for this cause is already pending, the earliest due time is kept, so that a crash-looping member
+    /// cannot postpone the flush forever.
     private mutating func need(_ cause: Cause, at time: Int64) {
         let known = needs[cause] ?? time...time
         needs[cause] = min(time, known.lowerBound)...max(time, known.upperBound)

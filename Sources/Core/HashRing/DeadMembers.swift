@@ -6,7 +6,7 @@
 ///
 /// The dead member can be removed once all other members have flushed the samples that they accepted before it died.
 public struct DeadMembers: Sendable {
-    /// When this process first saw that a member is dead.
+    /// The time at which this process first saw a member as dead, and the member's epoch at that time.
     private struct Sighting {
         var epoch: Int64
         var since: Int64
@@ -28,8 +28,10 @@ public struct DeadMembers: Sendable {
 
     /// Processes a new snapshot of the ring.
     ///
-    /// A member's time of death is when this process first saw it dead, not the time of its last heartbeat. The reason
-    /// is that, while the store was unavailable, the member may have accepted writes without sending heartbeats.
+    /// A member counts as dead from the moment when this process first saw it dead, not from its last heartbeat. The
+    /// last heartbeat may be too early, because a member keeps accepting writes while the ring store is unavailable and
+    /// records no heartbeats.
+    ///
     /// - Parameter now: Milliseconds of a monotonic clock.
     /// - Returns: Members that can be removed.
     public mutating func update(_ members: [RingMember], at now: Int64) -> [RingMember] {
@@ -85,9 +87,8 @@ public struct DeadMembers: Sendable {
     /// The period in which acknowledged samples may lose all their copies if a dead member is removed; nil if there is
     /// none.
     ///
-    /// The write-ahead logs of all other dead members count as lost too, because those members may never return. The
-    /// lost period of each log extends to the present, because its member may have accepted writes without sending
-    /// heartbeats.
+    /// The write-ahead logs of all other dead members count as lost too, because those members may never return. Each
+    /// log counts as lost up to the present, because its member may have accepted writes after its last heartbeat.
     public func loss(byRemoving member: RingMember, among members: [RingMember]) -> LogGap? {
         guard member.mayHoldSamples else { return nil }
         let holders = members.filter(\.mayHoldSamples)

@@ -32,8 +32,8 @@ package struct FailureMargin: Sendable, Equatable {
                 && ($0.isSilent || !$0.member.state.takesReads || $0.member.gap != nil
                     || unreachable.contains($0.member.instance))
         }
-        // Unreachable members reduce the margin for writes too, because writes go to them until their heartbeat times
-        // out.
+        // `writing` excludes unreachable members too. Distributors keep sending writes to such a member until its
+        // heartbeat times out, and those writes fail.
         count = min(
             min(writing, replicationFactor) - quorum.write,
             quorum.missingReadsTolerated - missing

@@ -113,7 +113,8 @@ public struct GapRepair: Sendable {
         }
     }
 
-    /// Whether the row refers to another log, or to a later state of this log.
+    /// Whether the ring row was written for a different log than the one on this disk, or for a later state of this
+    /// log.
     ///
     /// It is false for a row written by an earlier version of Engram, because such a row has no log ID.
     package func namesOtherLog(_ row: RingMember) -> Bool {
@@ -152,8 +153,9 @@ public struct GapRepair: Sendable {
             let own = members.first(where: { $0.instance == instance && $0.logID == logID }),
             let told = own.gap
         else { return effects }
-        // Cap `endAge` at the value in this member's ring row. The code below compares it with ages from other members'
-        // rows, and only ages from ring rows are measured by the same clock, the store's.
+        // Use the `endAge` from this member's ring row if it is smaller than the locally measured age. The code below
+        // compares `endAge` with ages from other members' rows. All ages in ring rows come from the store's clock,
+        // whereas the local age comes from this process's clock.
         gap.endAge = min(gap.endAge, told.endAge)
         let others = members.filter { $0.instance != instance && $0.mayHoldSamples }
         let gaps = [(own, gap)] + others.compactMap { other in other.gap.map { (other, $0) } }
@@ -168,6 +170,8 @@ public struct GapRepair: Sendable {
         return effects
     }
 
+    /// Notes that the caller has carried out ``Effect/recordLoss(_:)``.
+    ///
     /// - Parameter decidedAt: The time of the update that reported the loss; the ages in `lost` are relative to it.
     public mutating func noteLossRecorded(_ lost: LogGap, decidedAt: Int64, at now: Int64) {
         recordedLoss = (decidedAt - lost.startAge...decidedAt - lost.endAge, now)

@@ -6,7 +6,8 @@ extension HashRing {
 
     /// The fraction of all series replicas that each member holds, from 0 to 1; unhealthy members hold none.
     ///
-    /// It differs from ``ownership`` if the zones are not equal, because each zone gets the same number of replicas.
+    /// It differs from ``ownership`` if the zones own unequal shares of the token range, because replicas are spread
+    /// over the zones regardless of those shares.
     public func copies(replicationFactor: Int) -> [Double] {
         var counts = [Int](repeating: 0, count: members.count)
         for token in Self.probes(1 << 16) {

@@ -21,7 +21,7 @@ public struct HashRing: Sendable {
     public let healthyCount: Int
     /// The number of zones with at least one healthy member that holds tokens.
     private let healthyZoneCount: Int
-    /// For each member, the number of its zone.
+    /// For each member, a number that identifies its zone.
     ///
     /// A member without a zone counts as a zone of its own.
     private let zones: [UInt32]
@@ -30,13 +30,14 @@ public struct HashRing: Sendable {
     /// If ``isPart`` is true, this is the number for the whole ring.
     private let zoneCount: Int
 
-    /// Whether this ring is a subset of another ring's members; see ``restricted(to:)``.
+    /// Whether this ring contains only a subset of another ring's members; see ``restricted(to:)``.
     public let isPart: Bool
     /// The indexes of the members that hold tokens, grouped by zone name; members without a zone form one group.
     ///
     /// Tenant shards are picked from these groups. The list is empty if ``isPart`` is true.
     let membersByZone: [[Int]]
-    /// For each member, a hash of its name.
+    /// For each member, a hash of its name, from which shuffle sharding derives its choices; empty if ``isPart`` is
+    /// true.
     let shardSeeds: [UInt64]
 
     /// - Parameter isHealthy: Whether a member may get series now, by its state and its last heartbeat. An unhealthy
@@ -188,7 +189,9 @@ public struct HashRing: Sendable {
         failureDomain(of: member, byZone: hasZones(for: replicationFactor))
     }
 
-    /// The failure domain of a member for reads; `byZone` comes from ``ZoneHistory``.
+    /// The failure domain of a member for reads: its zone if `byZone` is true, else the member alone.
+    ///
+    /// - Parameter byZone: The value of ``ZoneHistory/countsByZone``.
     public func failureDomain(of member: Int, byZone: Bool) -> UInt32 {
         byZone ? zones[member] : UInt32(member)
     }
@@ -267,7 +270,7 @@ public struct HashRing: Sendable {
         return (buckets, shift)
     }
 
-    /// For each member, the number of its zone, from 0.
+    /// For each member, a number that identifies its zone; the numbers start at 0.
     ///
     /// A member with an empty zone name gets a zone of its own.
     private static func zoneNumbers(_ members: [RingMember]) -> [UInt32] {
@@ -290,7 +293,7 @@ private struct RingPoint {
     var token: UInt32
     /// Index in the list of members.
     var member: UInt32
-    /// Number of the member's zone.
+    /// The number that identifies the member's zone, or ``unhealthy``.
     var zone: UInt32
 }
 

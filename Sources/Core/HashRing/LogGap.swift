@@ -1,7 +1,7 @@
 /// The period for which an ingester's log has lost accepted samples.
 ///
-/// A gap arises if the ingester's disk is new, damaged or an older copy. Like all times in the ring, its times are ages
-/// in milliseconds.
+/// A gap arises if the ingester's disk is new, damaged or an older copy. Like all times in the ring, the start and the
+/// end of a gap are given as ages: milliseconds before the present.
 public struct LogGap: Sendable, Equatable {
     /// The age of the gap's start; everything that the ingester accepted earlier is in blocks.
     public var startAge: Int64

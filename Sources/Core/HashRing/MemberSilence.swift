@@ -16,8 +16,8 @@ public struct MemberSilence: Sendable {
     /// - Parameter now: Milliseconds of a monotonic clock.
     public mutating func update(_ members: [RingMember], at now: Int64) {
         let pause = readAt.map { min(now - $0, longestPause) }
-        // If even the newest heartbeat is old, the store has been unavailable since that heartbeat. The time of the
-        // outage does not count as silence.
+        // If even the newest heartbeat is old, assume that the store has been unavailable since that heartbeat. The
+        // first snapshot therefore measures silence relative to the newest heartbeat.
         let newest = members.map(\.heartbeatAge).min() ?? 0
         var next: [String: Int64] = [:]
         for member in members {

@@ -1,8 +1,8 @@
 /// Decides when a process may take over an instance name that is registered with a different log or address.
 ///
-/// Registering under a name stops the process that holds it, so a new process waits while the holder sends heartbeats.
-/// The new process counts only the time without heartbeats that it has observed itself, because all heartbeats are old
-/// after an outage of the store. Times are milliseconds.
+/// Registering under a name stops the process that currently holds the name. A new process therefore waits as long as
+/// that holder sends heartbeats. It measures the holder's silence itself, and does not rely on the age of the last
+/// heartbeat, because all heartbeats are old after an outage of the store. Times are milliseconds.
 package struct NameClaim: Sendable {
     private let heartbeatInterval: Int64
     private let heartbeatTimeout: Int64
@@ -10,7 +10,10 @@ package struct NameClaim: Sendable {
     private var lastAge: Int64?
     private var heartbeatCount = 0
 
-    /// Registration is retried every second, so a pause longer than this means that the store was unavailable.
+    /// The longest interval between two reads of the holder's row, in milliseconds, that does not count as a store
+    /// outage.
+    ///
+    /// Registration is retried every second, so a longer pause means that the store was unavailable.
     private static let longestPause: Int64 = 2000
 
     package init(heartbeatInterval: Int64, heartbeatTimeout: Int64) {
@@ -19,7 +22,9 @@ package struct NameClaim: Sendable {
         silence = MemberSilence(longestPause: Self.longestPause)
     }
 
-    /// Whether the holder has sent more than one heartbeat; a single one may be a delayed heartbeat of a dead process.
+    /// Whether this process has seen more than one new heartbeat of the holder.
+    ///
+    /// A single heartbeat proves nothing, because it may have been delayed and come from a process that has since died.
     package var isHolderAlive: Bool { heartbeatCount > 1 }
 
     /// Processes a new snapshot of the holder's row, and returns whether the holder is gone.
@@ -27,8 +32,9 @@ package struct NameClaim: Sendable {
         silence.update([holder], at: now)
         if let lastAge, holder.heartbeatAge < lastAge { heartbeatCount += 1 }
         lastAge = holder.heartbeatAge
-        // Time out sooner if this process has seen at most one new heartbeat of the holder. That usually means that the
-        // holder is dead and its disk was replaced, so writes should resume soon.
+        // Use a shorter timeout if this process has seen at most one new heartbeat of the holder. In that case the
+        // holder is usually dead and this process is its replacement with a new disk, which should begin to accept
+        // writes soon.
         return silence.silence(of: holder)
             > (isHolderAlive ? heartbeatTimeout : 3 * heartbeatInterval)
     }

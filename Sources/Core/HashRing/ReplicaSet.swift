@@ -20,7 +20,7 @@ public struct ReplicaSet: Sendable, Hashable {
     }
 
     public func contains(_ member: Int) -> Bool {
-        // Unused slots hold an index that no member has.
+        // Comparing all slots is safe, because unused slots hold an index that no member has.
         any(positions .== SIMD8(repeating: UInt32(member)))
     }
 

@@ -8,9 +8,10 @@ public struct RingChanges: Sendable, Equatable {
     public struct Request: Sendable, Equatable {
         /// The maximum heartbeat age of a steady member.
         public var heartbeatAge: Int64
-        /// The minimum time since a steady member registered or became eligible for tenant shards.
+        /// The minimum time for which a member must have been eligible for tenant shards to count as steady.
         ///
-        /// It must exceed the time since the last read.
+        /// If that time is not known, the time since the member registered is used. The value must exceed the time
+        /// since the last read.
         public var registeredAge: Int64
         /// The members that were not steady at the last read; they are read in any case.
         public var instances: [String] = []
@@ -32,8 +33,9 @@ public struct RingChanges: Sendable, Equatable {
         public var count = 0
         /// The sum of the epochs of the members that are not read, which changes if any of them restarts.
         public var epochSum: Int64 = 0
-        /// The greatest heartbeat age among the members that are not read, in milliseconds; ``unstoredAge`` is their
-        /// greatest ``RingMember/unstoredAge``.
+        /// The greatest heartbeat age among the members that are not read, in milliseconds.
+        ///
+        /// Likewise, ``unstoredAge`` is the greatest ``RingMember/unstoredAge`` among these members.
         public var heartbeatAge: Int64 = 0
         public var unstoredAge: Int64 = 0
 
@@ -48,7 +50,7 @@ public struct RingChanges: Sendable, Equatable {
         self.rest = rest
     }
 
-    /// Computes the response of a store that has these members.
+    /// Computes the update that a store would return for `request` if its ring consisted of `all`.
     public init(of all: [RingMember], for request: Request) {
         let named = Set(request.instances)
         self.init(members: [], rest: Rest())

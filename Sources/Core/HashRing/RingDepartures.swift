@@ -24,7 +24,7 @@ public struct RingDepartures: Sendable {
 
     /// Processes a new snapshot of the ring, read at `now` in milliseconds.
     public mutating func update(_ members: [RingMember], at now: Int64) {
-        // Queries do not ask a pending member yet.
+        // Pending members do not count as present, because queries do not ask them yet.
         let names = members.lazy.filter { $0.state != .pending }
             .map { Name(instance: $0.instance, zone: $0.zone) }
         let next = Set(names)
@@ -60,6 +60,6 @@ public struct RingDepartures: Sendable {
         }
     }
 
-    /// The time of the last departure of a member that is not on the ring now, in milliseconds.
+    /// The time in milliseconds since which no member has left the ring, not counting members that have returned.
     public var knownSince: Int64 { max(unnamed, departed.values.max() ?? .min) }
 }

@@ -22,8 +22,10 @@ public struct RingHistory: Sendable {
     private var began: Int64?
     private var sightings: [String: Sighting] = [:]
 
-    /// - Parameter lag: How much earlier or later than this process another process may learn of a change to the ring
-    ///   or the limits, in milliseconds.
+    /// Creates an empty history.
+    ///
+    /// - Parameter lag: The maximum time in milliseconds by which another process may be ahead of or behind this
+    ///   process in learning of a change to the ring or the limits.
     public init(lag: Int64) { self.lag = lag }
 
     /// Processes a new snapshot of the ring.
@@ -82,9 +84,9 @@ public struct RingHistory: Sendable {
 
     /// A safety margin for *stray* writes, which go to a member that is no longer in the tenant's shard.
     ///
-    /// Some time after a member has left a shard, queriers stop querying it for that tenant. The margin says how long
-    /// before that moment the member begins to treat the tenant's writes as stray. The raw value is the margin in
-    /// eighths of the `lag` passed to ``RingHistory/init(lag:)``.
+    /// Some time after a member has left a shard, queriers stop querying the member for that tenant. To be safe, the
+    /// member begins to treat the tenant's writes as stray a little earlier, and the margin says how much earlier. The
+    /// raw value is the margin in eighths of the `lag` passed to ``RingHistory/init(lag:)``.
     package enum Margin: Int64 {
         /// The margin at which the member refuses stray writes that it has not announced to queriers.
         ///

@@ -45,18 +45,20 @@ public struct RingMember: Sendable, Equatable {
     ///
     /// The member has missed all deletions with higher numbers; the value is nil if it has missed none. The store
     /// reports the value when the member registers again. The member then repeats the value in its heartbeats until it
-    /// has flushed the samples that it held on its return.
+    /// has flushed the samples that it held when it registered.
     public var deletionsSeen: Int64?
-    /// The random name of the cluster, which the store fills in.
+    /// The randomly generated name that identifies the cluster; the store sets it.
     public var cluster = ""
-    /// The random name of the member's log; empty if the member runs an earlier version.
+    /// The randomly generated ID of the member's write-ahead log; empty if the member runs an earlier version of
+    /// Engram.
     public var logID = ""
     /// The stamp of the member's log, a number that increases as the log grows.
     ///
     /// A log with a smaller stamp is an older copy.
     public var logStamp: Int64 = 0
-    /// The period for which the member's log has lost samples; nil if there is none, or once the other members have
-    /// flushed their copies.
+    /// The period for which the member's log has lost samples; nil if there is no such period.
+    ///
+    /// It is reset to nil once the other members have flushed their copies of the lost samples.
     public var gap: LogGap?
     /// Age of the row, in milliseconds; nil if it is not known.
     public var registeredAge: Int64?
@@ -66,10 +68,12 @@ public struct RingMember: Sendable, Equatable {
     /// The time in milliseconds since the member's zone was added to the ring, or since a member moved into that zone
     /// from another zone; nil if not known.
     package var zoneAge: Int64?
-    /// An upper bound on ``unstoredAge`` for use while that property is nil, derived from an earlier heartbeat or from
-    /// the registration.
+    /// An upper bound on ``unstoredAge``, which serves as a fallback while ``unstoredAge`` is nil.
+    ///
+    /// The bound is derived from an earlier heartbeat or from the member's registration.
     package var formerUnstoredAge: Int64?
-    /// The member's shared settings; nil if an earlier version registered it.
+    /// The settings of the member on which other processes depend; nil if an earlier version of Engram registered the
+    /// member.
     package var settings: SharedSettings?
 
     /// Whether the member may hold samples, so that a query has to ask it to get a complete result.
@@ -102,7 +106,8 @@ public struct RingMember: Sendable, Equatable {
         self.deletionsSeen = deletionsSeen
     }
 
-    /// Whether two rows produce the same ring, which means that they differ only in ages, stamps, gaps and deletions.
+    /// Whether two rows produce the same ring, which is the case if they differ only in their ages, ``logStamp``,
+    /// ``gap`` and ``deletionsSeen``.
     public func isPlaced(as other: RingMember) -> Bool {
         var other = other
         other.heartbeatAge = heartbeatAge

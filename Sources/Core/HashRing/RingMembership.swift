@@ -13,7 +13,8 @@ public struct RingMembership: Sendable {
         /// How long a leaving ingester still accepts writes, so that distributors learn that it is leaving before it
         /// refuses any.
         public var drainMilliseconds: Int64 = 0
-        /// How long a new ingester accepts only reads, so that queriers include it before it has samples.
+        /// How long a new ingester accepts only reads, so that all queriers learn of it before it receives its first
+        /// samples.
         public var joinMilliseconds: Int64 = 0
 
         public init() {}
@@ -98,15 +99,17 @@ public struct RingMembership: Sendable {
     private var isReplayed = false
     private var wantsReadOnly = false
     private var isResumed = false
-    /// Set if the store is unavailable and the last known ring has the row of this ingester.
+    /// Whether the ingester should serve under the ring row of its previous run, without registering.
     ///
-    /// At the next tick, an ingester that has replayed its log then begins to serve under that row, without having
-    /// registered.
+    /// The caller sets it if the store is unavailable and the last known ring has that row. It takes effect at the next
+    /// tick, provided that the ingester has replayed its log.
     package var wantsResume = false
     private var wantsStop = false
     /// When the store is called next; nil while a call is pending.
     private var nextCall: Int64?
-    /// The number of store calls without an answer; the caller makes them in order, and answers each with one event.
+    /// The number of store calls that have not been answered yet.
+    ///
+    /// The owner of this state machine makes the calls in order, and reports the result of each as one event.
     private var pendingCallCount = 0
     /// When an ingester that is leaving stops taking writes; see ``Timing/drainMilliseconds``.
     private var drainEnd: Int64?
@@ -241,7 +244,8 @@ public struct RingMembership: Sendable {
             // was gone.
             return effects + (phase == .unregistering ? unregister() : beat())
         }
-        // Until a new member can answer queries, its row has no tokens, so queries do not count it as missing.
+        // A new member stores no tokens in its row until it can answer queries. Queriers ignore a pending row without
+        // tokens, so they do not count the member as missing in the meantime.
         isNewcomer = row.tokens.isEmpty && timing.joinMilliseconds > 0
         guard !isNewcomer else { return effects + serveIfReady() }
         member.state = .joining
@@ -249,7 +253,9 @@ public struct RingMembership: Sendable {
         return effects + (ready.isEmpty ? [.serve(reads: false, writes: true)] + beat() : ready)
     }
 
-    /// Becomes active once it is registered and has replayed its log.
+    /// Starts serving if the ingester is registered and has replayed its log.
+    ///
+    /// An ingester that has missed deletions enters ``Phase/restoring`` first.
     private mutating func serveIfReady() -> [Effect] {
         guard isRegistered, isReplayed else { return [] }
         return member.deletionsSeen == nil ? serve() : restore()

@@ -2,8 +2,10 @@
 ///
 /// When a member becomes read-only or leaves, another member replaces it in its shards. A querier with an outdated ring
 /// still asks the old member, gets an answer, and does not ask the replacement. That querier would miss a write that
-/// only replacements acknowledged. So the old members are kept in their shards if their replacements alone could form a
-/// write quorum. Times are milliseconds.
+/// only replacements acknowledged.
+///
+/// This can happen only if so many members are replaced at once that their replacements alone form a write quorum. In
+/// that case, the old members stay in their shards for `delay`. Times are milliseconds.
 package struct ShardHandover: Sendable {
     private let quorum: Quorum
     private let delay: Int64

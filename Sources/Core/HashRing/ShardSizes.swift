@@ -1,7 +1,8 @@
 /// The former sizes of tenants' shards, each with the time until which it was in force in this process.
 ///
-/// Processes learn of a new size at different times. Queries use it at once, but also ask the members of larger former
-/// shards as long as these may hold unflushed samples. Writes use the new size later, when all queriers know it.
+/// Processes learn of a new size at different times. Queries use a new size at once, but also ask the members of larger
+/// former shards as long as those members may hold unflushed samples. Writes switch to the new size later, when all
+/// queriers know it.
 public struct ShardSizes: Sendable {
     private struct Former {
         var size: Int

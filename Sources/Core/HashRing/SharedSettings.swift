@@ -46,7 +46,11 @@ package struct SharedSettings: Sendable, Equatable, Codable {
         )
     }
 
-    /// Throws if a process that calls ingesters would learn of changes too late, or would consider live members dead.
+    /// Throws if this process's timing settings do not suit a live ingester on the ring.
+    ///
+    /// The process must poll the ring at least as often as the ingester, or it would learn of changes too late. Its
+    /// `heartbeatTimeout` must be at least three of the ingester's heartbeat intervals, or it could mistake the
+    /// ingester for dead.
     package func checkTiming(
         heartbeatTimeout: Int64,
         against members: [RingMember]

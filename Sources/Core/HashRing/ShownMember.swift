@@ -3,7 +3,7 @@ public struct ShownMember: Sendable {
     public var member: RingMember
     /// Whether its last heartbeat is too old, so that it gets no writes.
     public var isSilent: Bool
-    /// Why this process has no connection to it; nil if it has one, or has not tried yet.
+    /// Why this process has no connection to the member; nil if it is connected, or has not tried to connect yet.
     public var unreachableCause: String?
 
     private static let unhealthy = "UNHEALTHY"

@@ -1,9 +1,10 @@
 /// Picks the ingesters that hold one tenant's series (shuffle sharding), so that two tenants share few ingesters.
 ///
 /// In each zone the members are sorted by a hash of the tenant name and the instance name (rendezvous hashing; Thaler
-/// and Ravishankar, 1998). The same number of members is then picked from each zone. So every process picks the same
-/// members, and a larger shard contains every smaller one. If a member joins or leaves, at most one member of its zone
-/// changes in a shard.
+/// and Ravishankar, 1998). The shard consists of the first members in this order, the same number from each zone.
+///
+/// The order depends only on the names, so every process picks the same members, and a tenant's larger shard contains
+/// each of its smaller shards. If a member joins or leaves, at most one member of its zone changes in a shard.
 public struct ShuffleShard: Sendable, Hashable {
     /// Number of members wanted; 0 means all.
     ///
@@ -52,11 +53,12 @@ public struct ShuffleShard: Sendable, Hashable {
     /// Number of tokens of each member on the ring of a shard.
     public static let tokenCount = 512
 
-    /// The tokens of a member on the rings of shards, ascending.
+    /// The tokens that a member has on the ring of any tenant shard, ascending.
     ///
-    /// The circle is divided into equal arcs, and the member gets one token in each, at a place that the hash of its
-    /// name decides. So the members of a shard alternate everywhere on the ring, and their shares differ by a few per
-    /// cent.
+    /// The circle is divided into equal arcs, and the member gets one token in each arc. Every arc thus contains one
+    /// token of each member of the shard, which keeps the members' shares within a few per cent of each other.
+    ///
+    /// - Parameter seed: The hash of the member's name, which determines the position of the token within each arc.
     static func tokens(of seed: UInt64) -> [UInt32] {
         (0..<UInt64(tokenCount)).map { arc in
             let place = mix(seed &+ (arc + 1) &* 0x9e37_79b9_7f4a_7c15)
@@ -86,7 +88,8 @@ public struct ShuffleShard: Sendable, Hashable {
             replicationFactor: replicationFactor,
             zoneCount: zoneCount
         )
-        // If a zone has too few members, the other zones contribute more, so that there is a member for each copy.
+        // If some zones have too few members, raise the quota, so that the other zones bring the shard up to at least
+        // `replicationFactor` members.
         let most = ring.membersByZone.map(\.count).max() ?? 0
         while quota < most, counts.reduce(0, { $0 + min($1, quota) }) < replicationFactor {
             quota += 1

@@ -9,14 +9,17 @@ public enum TokenChoice {
     /// The default number of tokens, enough to spread the series of a leaving member evenly over the others.
     public static let defaultCount = 512
 
-    /// Unused tokens for a new member, ascending.
+    /// Returns unused tokens for a new member, in ascending order.
     ///
-    /// The first member of a zone gets one token at a random place in each of `count` equal arcs. Later members take
-    /// their share in pieces, each from the largest arc of the member that owns the largest share.
+    /// The first member of a zone gets one token at a random place in each of `count` equal arcs. A later member
+    /// acquires its share one token at a time. Each token takes a piece of the largest arc of the zone's member that
+    /// currently owns the largest share.
     ///
-    /// If two members joined at the same time, this method would give both the same tokens, and one of them would get
-    /// no series. So if a member sees another member of its zone without tokens, it places its own tokens randomly,
-    /// like a first member. Members register before they read the ring, so at least one of the two sees the other.
+    /// That procedure is deterministic, so two members that join at the same time would get the same tokens, and one of
+    /// them would get no series. To prevent this, a member places its tokens randomly, like a first member, if it sees
+    /// another member of its zone without tokens. Members register before they read the ring, so at least one of the
+    /// two sees the other.
+    ///
     /// - Parameter members: The other members on the ring.
     public static func tokens(
         joining zone: String,
@@ -96,7 +99,11 @@ private struct Donors {
         for owner in arcs.indices { arcs[owner].sort { $0.size < $1.size } }
     }
 
-    /// Takes the front of the largest arc from the member with the largest share; nil if that arc cannot be divided.
+    /// Splits up to `wanted` token values off the start of an arc, and returns the new member's token and the size of
+    /// the piece.
+    ///
+    /// The arc is the largest one of the member with the largest share. The result is nil if that arc cannot be
+    /// divided.
     mutating func cut(_ wanted: UInt64, used: Set<UInt32>) -> (token: UInt32, size: UInt64)? {
         guard let donor = shares.indices.max(by: { shares[$0] < shares[$1] }),
             let arc = arcs[donor].last

@@ -1,9 +1,10 @@
 /// Decides whether a read counts missing responses by zone or by member when it checks its quorum.
 ///
 /// Acknowledgements of writes are counted by zone if the ring has at least as many zones as the replication factor, and
-/// otherwise by member. If they are counted by member, one zone may hold all copies of a sample. The same can happen
-/// when a member moves to another zone. So after a change of the zones, missing responses are counted by member until
-/// all samples from before the change are in blocks.
+/// otherwise by member. While they are counted by member, one zone may receive all copies of a sample. One zone can
+/// also end up with all copies when a member moves to another zone. A read that tolerated the loss of a whole zone
+/// could miss such a sample. After a change of the zones, reads therefore count missing responses by member until all
+/// samples from before the change are in blocks.
 ///
 /// Changes of the zones are ignored during the first seconds of a new cluster, when its members join one by one.
 public struct ZoneHistory: Sendable {
@@ -59,11 +60,12 @@ public struct ZoneHistory: Sendable {
         members.allSatisfy { max($0.zoneAge ?? .max, $0.registeredAge ?? 0) - age < beginning }
     }
 
-    /// Whether all members have flushed every sample that they accepted before the zones changed, or up to ``margin``
-    /// later.
+    /// Whether all members have flushed every sample that they accepted until ``margin`` milliseconds after the zones
+    /// changed.
     ///
-    /// The zones changed `time` milliseconds ago. A member also counts as flushed if its oldest unflushed write is less
-    /// than ``beginning`` milliseconds old.
+    /// A member also counts as flushed if its oldest unflushed write is less than ``beginning`` milliseconds old.
+    ///
+    /// - Parameter time: How many milliseconds ago the zones changed.
     private static func haveStored(_ members: [RingMember], for time: Int64) -> Bool {
         members.allSatisfy {
             $0.unstoredAge ?? $0.formerUnstoredAge ?? .max < max(time - margin, beginning)

@@ -1,7 +1,9 @@
 internal import MetricsModel
 
 extension BlockSummaries {
-    /// Describes how the summary of a series contradicts its samples; nil if the summary is correct or absent.
+    /// Compares the summary of a series with its samples, and names the part of the summary that is wrong.
+    ///
+    /// - Returns: A phrase for an error message; nil if the summary is correct or absent.
     func contradiction(
         of series: BlockSeries,
         _ samples: SampleColumns
@@ -61,7 +63,9 @@ extension BlockSummaries {
 }
 
 extension SummaryTimes {
-    /// The indexes of the kept timestamps in `all`; nil if the summary does not match `all`.
+    /// Returns the index in `all` of each timestamp that the summary keeps; nil if the summary does not match `all`.
+    ///
+    /// - Parameter all: The timestamps of all samples of the series.
     fileprivate func keptIndexes(in all: [Int64]) -> [Int]? {
         guard sampleCount == all.count else { return nil }
         var (next, runs) = (0, omitted[...])
@@ -72,7 +76,11 @@ extension SummaryTimes {
         return indexes.map { all[$0] }.elementsEqual(timestamps) ? indexes : nil
     }
 
-    /// Whether the format allows omitting the samples between the kept samples at both ends of `run`.
+    /// Whether the format allows a summary to omit the samples between two kept samples.
+    ///
+    /// - Parameters:
+    ///   - run: The indexes in `all` from the first kept sample to the second.
+    ///   - all: The timestamps of all samples of the series.
     fileprivate func mayOmit(within run: ClosedRange<Int>, of all: [Int64]) -> Bool {
         let slotEnd = slot.end(of: all[run.lowerBound])
         return all[run.upperBound] <= slotEnd

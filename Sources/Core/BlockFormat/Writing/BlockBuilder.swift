@@ -7,7 +7,7 @@ public struct BlockBuilder: Sendable {
     private var encoder: SeriesEncoder
     private var series: [PendingSeries] = []
     private var summarizer = SeriesSummarizer()
-    /// The encoded summary timestamps of each series, in the order in which the series were added.
+    /// For each series, the encoded timestamps of its summary, in the order in which the series were added.
     private var summaryTimes = ColumnArena()
     /// The metadata by metric; the newest entry wins if a metric is added several times.
     private var metadata: [MetricMetadata] = []
@@ -121,9 +121,9 @@ struct PendingSeries: Sendable {
     let metric: [UInt8]
     let digest: SeriesDigest
     let floatCount: Int
-    /// The index of the series' first timestamp column in its ``ColumnArena``.
+    /// The index of the series' first timestamp column in the builder's ``ColumnArena``.
     ///
-    /// The indexes in the fields below also refer to the builder's arenas, not to the finished block.
+    /// The column and chunk indexes below also refer to the builder's arenas, not to the finished block.
     let firstTimestampColumn: Int
     let firstValueColumn: Int
     /// The index of the series' first start timestamp column; nil if no sample has a start timestamp.

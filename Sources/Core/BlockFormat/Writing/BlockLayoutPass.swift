@@ -5,7 +5,7 @@ struct BlockLayoutPass {
     private(set) var symbols: LabelSymbols
     private(set) var metrics: [BlockMetric] = []
     private let version: UInt8
-    /// Whether the values of labels are forgotten at the end of each metric.
+    /// Whether ``symbols`` frees its label values at the end of each metric, to save memory.
     private let forgetsValues: Bool
     private var labels: LabelPageWriter
     private var timestamps = ColumnPageWriter()
@@ -17,9 +17,10 @@ struct BlockLayoutPass {
     private var metadata = MetadataPageWriter()
     /// The writer of summaries; the caller adds either all series to it or none.
     var summaries = SummaryWriter()
-    /// For each timestamp list that has been written, the number of its first column in the block.
+    /// The position in the block of each timestamp list that has been written.
     ///
-    /// The key is the index of the same column in the builder's ``ColumnArena``.
+    /// The key is the index of the list's first column in the builder's ``ColumnArena``. The value is the number of
+    /// that column in the block.
     private var placedTimestamps: [Int: Int] = [:]
     private var timestampColumnCount = 0
     private var rowCount = 0
@@ -59,7 +60,8 @@ struct BlockLayoutPass {
         ]
         let hasOthers = version > BlockLayout.floatsVersion
         if hasOthers { sections.append((.histograms, histograms.pages)) }
-        // Readers that do not know this section skip it, so the block needs no newer version.
+        // Readers that do not know the exemplar and metadata sections skip them, so these sections do not require a
+        // newer format version.
         if !exemplars.pages.entries.isEmpty { sections.append((.exemplars, exemplars.pages)) }
         if !metadata.pages.entries.isEmpty { sections.append((.metadata, metadata.pages)) }
         if hasOthers { sections.append((.starts, starts.pages)) }
@@ -238,13 +240,13 @@ struct BlockLayoutPass {
         var starts = ColumnArena()
         var histograms = ColumnArena()
 
-        /// Bytes of all columns held.
+        /// The total size in bytes of the columns in all four arenas.
         var size: Int {
             values.bytes.count + timestamps.bytes.count + starts.bytes.count
                 + histograms.bytes.count
         }
 
-        /// Frees all columns so far.
+        /// Removes all columns from the arenas.
         mutating func forgetAll() {
             timestamps.forgetAll()
             values.forgetAll()

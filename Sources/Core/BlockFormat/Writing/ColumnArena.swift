@@ -1,7 +1,7 @@
 /// Encoded columns, one after the other in a single array.
 struct ColumnArena: Sendable {
     private(set) var bytes: [UInt8] = []
-    /// The end of each column.
+    /// For each column, the offset in `bytes` at which it ends.
     private var ends: [Int] = []
     /// The number of columns that were removed.
     ///
@@ -31,7 +31,8 @@ struct ColumnArena: Sendable {
         ends.append(bytes.count)
     }
 
-    /// Divides `sampleCount` samples into columns and appends these.
+    /// Splits `sampleCount` samples into columns of at most ``BlockLayout/samplesPerColumn`` samples, and calls
+    /// `encode` to append each column.
     mutating func append(
         _ sampleCount: Int,
         encode: (_ samples: Range<Int>, _ bytes: inout [UInt8]) -> Void

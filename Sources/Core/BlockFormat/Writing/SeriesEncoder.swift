@@ -13,7 +13,7 @@ struct SeriesEncoder: Sendable {
     /// The earliest and the latest timestamp so far; before the first sample, minTime is greater than maxTime.
     private(set) var minTime = Int64.max
     private(set) var maxTime = Int64.min
-    /// The first timestamp column of each distinct list of timestamps.
+    /// For each distinct list of timestamps, the index of its first column in ``arenas``.
     ///
     /// Lists with the same 128-bit hash count as equal.
     private var knownTimestamps: [TimestampsKey: Int] = [:]
@@ -73,7 +73,7 @@ struct SeriesEncoder: Sendable {
         return pending
     }
 
-    /// Frees all columns after they were written.
+    /// Removes all encoded columns, once the caller has written them into pages.
     ///
     /// The hashes of timestamp lists are kept, so later series can still share the columns that were written.
     mutating func forgetColumns() { arenas.forgetAll() }

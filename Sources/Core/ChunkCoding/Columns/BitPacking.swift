@@ -3,7 +3,8 @@
 /// Allowed widths are 0 … 57 and 64. A number of up to 57 bits can be read with one unaligned 64-bit load;
 /// wider numbers take eight whole bytes.
 enum BitPacking {
-    /// The largest width that fits into eight bytes, whichever bit of a byte it begins at.
+    /// The largest width in bits at which a number always fits into eight bytes, even if it starts at the last bit of a
+    /// byte.
     static let widestPacked = 57
 
     /// Returns the smallest allowed width that holds `largest`.
@@ -48,7 +49,7 @@ enum BitPacking {
         }
     }
 
-    /// Writes exactly ``byteCount(of:width:)`` bytes; the width is 1 … 57.
+    /// Packs numbers with a width of 1 … 57 bits, and writes exactly ``byteCount(of:width:)`` bytes at `start`.
     @inline(__always)
     private static func packNarrow(
         _ values: UnsafePointer<Int64>,

@@ -8,8 +8,9 @@ enum DecimalScaling {
         1e17, 1e18,
     ]
 
-    /// Adding and then subtracting this number rounds a magnitude below 2⁵¹ to an integer without a function
-    /// call.
+    /// A constant for rounding to an integer without a function call.
+    ///
+    /// `(x + rounder) - rounder` is the integer nearest to `x`, provided that the magnitude of `x` is below 2⁵¹.
     private static let rounder = 0x1.8p52
 
     /// Multiplies all values by a common power of ten to convert them to integers.
@@ -98,7 +99,7 @@ enum DecimalScaling {
 
     private enum Attempt {
         case done
-        /// The value needs this larger exponent to be exact.
+        /// One of the values can only be converted exactly with this larger exponent.
         case needs(Int)
         case tooManyFloats
     }

@@ -20,7 +20,9 @@ extension DeltaColumn {
         try withUnsafeTemporaryAllocation(of: Int64.self, capacity: IntegerFrames.frameCount) {
             (memory) throws(ChunkError) in
             guard let memory = memory.baseAddress else { return false }
-            // `signs` collects sign bits with a bitwise OR, so it is negative if the integers may decrease anywhere.
+            // `signs` is the bitwise OR of the differences, or of their lower bound for a frame that stays packed. It
+            // is negative if the integers may decrease anywhere. A column without differences starts at -1, because
+            // nothing shows whether it decreases.
             var signs: Int64 = order == .first ? 0 : -1
             var wanted = WantedIntegers(indexes, areSums: order == .first, into: out)
             if order == .first, count > 0 {

@@ -12,10 +12,12 @@ enum DeltaOrder: UInt8 {
 
 /// Encodes integers in bit-packed frames, using the ``DeltaOrder`` that packs best.
 ///
-/// The first one or two numbers are signed varints, the others are in ``IntegerFrames``. Additions and
-/// subtractions wrap around, so that every integer can be restored.
+/// The column begins with as many signed varints as its delta order: 0, 1 or 2. The remaining numbers are stored in
+/// ``IntegerFrames``. Additions and subtractions wrap around, so that every integer can be restored.
 enum DeltaColumn {
-    /// The length of the runs that are sampled to choose the delta order; every third run is examined.
+    /// The number of consecutive values in each run that is examined to choose the delta order.
+    ///
+    /// Only every third run of a column is examined.
     private static let lookedAt = 32
 
     // MARK: Writing
@@ -111,7 +113,7 @@ enum DeltaColumn {
 
     /// For each delta order, the sum of the absolute deviations of a run's numbers from a typical value.
     ///
-    /// Unlike the range from lowest to highest number, this is not dominated by a single outlier.
+    /// A single outlier affects this sum much less than it affects the range from the lowest to the highest number.
     private struct Spread {
         /// The amount by which ``logarithm(_:)`` grows when a sum doubles.
         static let logarithmOfTwo = 8

@@ -117,7 +117,7 @@ extension HistogramColumn {
         return hints
     }
 
-    /// Reads the layouts and the number of histograms with each of them.
+    /// Reads the bucket layout and the length of each run of histograms that share a layout.
     private static func layouts(
         _ reader: inout ColumnReader,
         count: Int

@@ -82,7 +82,8 @@ public enum HistogramColumn {
         }
     }
 
-    /// Ranges of histograms with the same layout.
+    /// Splits the histograms into runs of neighbours with the same bucket layout, and returns the index range of each
+    /// run.
     private static func runs(of histograms: ArraySlice<Histogram>) -> [Range<Int>] {
         var runs: [Range<Int>] = []
         var start = histograms.startIndex

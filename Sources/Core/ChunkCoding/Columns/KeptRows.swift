@@ -1,6 +1,6 @@
-/// Selects the histograms of a chunk for which a `Histogram` value is built.
+/// Selects the histograms of a chunk that the decoder returns; each histogram is one row.
 ///
-/// Building the value takes far longer than decoding the histogram's counts.
+/// The decoder skips the other rows, because building a `Histogram` value takes far longer than decoding its counts.
 struct KeptRows {
     private var isKept: [Bool]
 
@@ -20,9 +20,10 @@ struct KeptRows {
         for row in isKept.indices where isSpecial(row) { keep(around: row) }
     }
 
-    /// Keeps the rows around each decrease within a column, and around each NaN and the value after it.
+    /// Calls ``keep(around:)`` for each row whose value is lower than the previous row's, is NaN, or follows a NaN.
     ///
-    /// - Parameter columns: Concatenated columns, each with one value per row.
+    /// - Parameter columns: Concatenated columns, each with one value for each row in `rows`. Each column is checked
+    ///   separately.
     mutating func keepFalls(in columns: [Double], rows: Range<Int>) {
         for start in stride(from: 0, to: columns.count, by: rows.count) {
             for index in start + 1..<start + rows.count
@@ -32,7 +33,7 @@ struct KeptRows {
         }
     }
 
-    /// Removes the elements of the rows that are not kept from `list`.
+    /// Removes from `list` each element whose row is not kept.
     ///
     /// The last elements of `list` must correspond to the rows, one per row. Any elements before them are unchanged.
     func filter(_ list: inout [Int64]) {

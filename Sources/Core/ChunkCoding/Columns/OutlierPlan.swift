@@ -1,7 +1,7 @@
 /// A plan to pack a frame with a smaller bit width by storing its outliers separately.
 ///
-/// The reset of a counter or a missed scrape is a single number that would otherwise widen all 128 numbers of a
-/// frame.
+/// A counter reset or a missed scrape produces one outlier. Without this plan, all 128 numbers of the frame would need
+/// the bit width of that outlier.
 struct OutlierPlan {
     /// Width in bits of the packed numbers; 0 … 55.
     let width: Int
@@ -21,8 +21,8 @@ struct OutlierPlan {
         highest: Int64,
         outliersAreHigh: Bool
     ) {
-        // `needing[w]` counts the numbers that need exactly w bits. Each number is measured from the lowest number if
-        // the outliers are high, and otherwise from the highest.
+        // `needing[w]` counts the numbers whose distance needs exactly w bits. The distance is measured from the lowest
+        // number if the outliers are high, and otherwise from the highest.
         var needing = InlineArray<65, UInt8>(repeating: 0)
         for index in 0..<count {
             let distance = outliersAreHigh ? values[index] &- lowest : highest &- values[index]

@@ -151,7 +151,9 @@ public enum TimestampColumn {
         }
     }
 
-    /// Whether a column has evenly spaced timestamps, which are computed faster than they could be copied.
+    /// Whether a column has evenly spaced timestamps.
+    ///
+    /// Computing such timestamps again is faster than copying them from a decoded column.
     package static func isEven(_ bytes: Span<UInt8>) -> Bool {
         bytes.count > 0 && bytes[0] == version &<< 4 | Encoding.even.rawValue
     }

@@ -15,7 +15,7 @@ public enum ValueColumn {
 
     // MARK: Writing
 
-    /// Appends the column to `out` in the smallest lossless encoding.
+    /// Appends the column to `out` in the lossless encoding that is expected to be smallest.
     public static func encode(_ values: Span<Double>, into out: inout [UInt8]) {
         values.withUnsafeBufferPointer { encode($0, into: &out) }
     }
@@ -36,8 +36,8 @@ public enum ValueColumn {
             }
             let start = out.count
             appendDecimal(scratch, exponent: exponent, exceptions: exceptions, into: &out)
-            // With many exceptions, the decimal encoding can be longer than XOR even for small numbers, so both are
-            // tried.
+            // With many exceptions, the decimal encoding can be longer than the XOR encoding. In that case, encode the
+            // values both ways and keep the shorter result.
             if exceptions.count &* 16 > values.count {
                 var other: [UInt8] = []
                 appendXOR(values, scratch: scratch, into: &other)
@@ -134,10 +134,9 @@ public enum ValueColumn {
     ///
     /// - Parameters:
     ///   - bytes: The whole column and nothing after it. Not trusted.
-    ///   - count: The number of values in the column. Memory for them is allocated, so the caller must have
-    ///     checked it.
-    ///   - needed: With ``NeededValues/markers``, columns that cannot contain staleness markers are not
-    ///     decoded.
+    ///   - count: The number of values in the column. Memory for them is allocated, so the caller must have checked it.
+    ///   - needed: With ``NeededValues/markers``, a column that cannot contain staleness markers is not decoded, and
+    ///     `count` zeros are appended instead.
     public static func decode(
         _ bytes: Span<UInt8>,
         count: Int,
@@ -187,8 +186,9 @@ public enum ValueColumn {
 
     /// Tries to append the values at `indexes` without unpacking the whole column, and returns whether it succeeded.
     ///
-    /// Success implies that the column contains no NaN, except possibly as its last value. That value may be, for
-    /// example, the staleness marker of a series that has ended.
+    /// If `indexes` selects no value, the call succeeds without reading the column. Otherwise, success implies that the
+    /// column contains no NaN, except possibly as its last value. That value may be, for example, the staleness marker
+    /// of a series that has ended.
     ///
     /// - Parameter ifRising: If true, the call succeeds only if the encoding proves that the values never decrease. The
     ///   column's last value may still be lower if it is stored separately, in ``ValueExceptions``.
@@ -284,7 +284,8 @@ public enum ValueColumn {
 
     /// Whether the column may contain staleness markers, according to its header.
     ///
-    /// Values that are not finite are always listed as exceptions, except in constant columns.
+    /// A staleness marker is a NaN. Only a constant column can hold a NaN without listing it as an exception, which
+    /// sets a flag in the header.
     package static func mayHaveMarkers(_ bytes: Span<UInt8>) -> Bool {
         guard bytes.count > 0 else { return true }
         let header = bytes[0]
@@ -333,7 +334,8 @@ public enum ValueColumn {
         into out: UnsafeMutablePointer<Double>
     ) throws(ChunkError) {
         let form = try DecimalForm(&reader)
-        // The integers are decoded in the memory of the doubles, because both have eight bytes.
+        // Decode the integers directly into `out` and convert them in place, which works because `Int64` and `Double`
+        // both have eight bytes.
         try out.withMemoryRebound(to: Int64.self, capacity: count) {
             (integers) throws(ChunkError) in
             try DeltaColumn.decode(&reader, order: form.order, count: count, into: integers)
@@ -368,7 +370,9 @@ private struct DecimalForm {
         shift = Int64(form & 0x3F)
     }
 
-    /// Replaces the integers, which are in the memory of the doubles, by their values.
+    /// Converts the decoded integers to doubles in place.
+    ///
+    /// On entry, each element of `out` holds the bit pattern of an `Int64`.
     func convert(_ out: UnsafeMutablePointer<Double>, count: Int) {
         guard exponent > 0 else {
             // Skip the division when the divisor is 1, as it is for most counters.

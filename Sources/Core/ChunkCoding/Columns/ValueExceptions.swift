@@ -23,9 +23,9 @@ struct ValueExceptions {
         count = 0
     }
 
-    /// Adds a value.
+    /// Records the value with the bit pattern `bits` as an exception at `index` in the column.
     ///
-    /// Indexes must be ascending.
+    /// Indexes must be ascending from call to call.
     mutating func append(index: Int, bits: UInt64) {
         count &+= 1
         if let last = runs.last, last.end == index, last.bits == bits {
@@ -78,7 +78,10 @@ struct ValueExceptions {
         }
     }
 
-    /// Returns the last of `count` values if it is the only exception; otherwise nil.
+    /// Reads the exceptions of a column of `count` values, and returns the column's last value if it is the only
+    /// exception.
+    ///
+    /// The result is nil in every other case.
     static func onlyLast(_ reader: inout ColumnReader, count: Int) throws(ChunkError) -> Double? {
         guard try reader.varint() == 1, try reader.varint() == UInt64(count - 1),
             try reader.varint() == 0

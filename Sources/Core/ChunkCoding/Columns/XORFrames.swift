@@ -17,9 +17,10 @@ enum XORFrames {
 
     // MARK: Writing
 
-    /// Appends the bits of the values.
+    /// Appends the XOR encoding of a column of doubles to `out`.
     ///
-    /// `patterns` is overwritten.
+    /// - Parameter patterns: The bit patterns of the doubles. The XORs are computed in place, so the buffer is
+    ///   overwritten.
     static func encode(_ patterns: UnsafeMutableBufferPointer<Int64>, into out: inout [UInt8]) {
         guard let base = patterns.baseAddress, patterns.count > 0 else { return }
         out.appendFixed(UInt64(bitPattern: base[0]))
@@ -72,7 +73,8 @@ enum XORFrames {
         )
     }
 
-    /// Appends one bit for each number, set if it is not 0, and moves the numbers that are not 0 to the front.
+    /// Appends a bitmap in which each non-zero number has its bit set, and moves the non-zero numbers to the front of
+    /// `numbers`.
     private static func appendBitmap(
         _ numbers: UnsafeMutablePointer<Int64>,
         count: Int,
@@ -154,7 +156,8 @@ enum XORFrames {
         var bits = 0
         for index in 0..<count { bits &+= Int(bitmap[index &>> 3] &>> UInt8(index & 7)) & 1 }
         try IntegerFrames.unpack(&reader, count: bits, above: 0, width: width, into: out)
-        // This goes backwards, so that no number is overwritten before it has been moved.
+        // Move each unpacked number to the position of its bit in the bitmap. The loop runs backwards, so that no
+        // number is overwritten before it has been moved.
         var index = count
         while index > 0 {
             index &-= 1

@@ -1,7 +1,7 @@
-/// Writes numbers of any width into bytes, the most significant bit first, as Prometheus' chunks have them.
+/// Writes numbers of any bit width into bytes, most significant bit first, as Prometheus' chunk formats require.
 struct BitWriter {
     private(set) var bytes: [UInt8]
-    /// Bits that do not fill a byte yet, at the low end.
+    /// The bits that do not fill a whole byte yet, held in the lowest `pendingCount` bits.
     private var pending: UInt64 = 0
     private var pendingCount = 0
 
@@ -32,7 +32,7 @@ struct BitWriter {
         for byte in bytes { write(UInt64(byte), bits: 8) }
     }
 
-    /// The bytes, the last one filled up with zeros.
+    /// Returns the written bytes, with the last byte padded with zero bits.
     func finish() -> [UInt8] {
         guard pendingCount > 0 else { return bytes }
         return bytes + [UInt8(truncatingIfNeeded: pending << UInt64(8 - pendingCount))]
@@ -50,7 +50,10 @@ struct BitWriter {
 // MARK: Numbers of variable width
 
 extension BitWriter {
-    /// The available widths in bits; the prefix of each is one bit longer than that of the previous width.
+    /// The widths in bits in which a variable-width number can be written.
+    ///
+    /// A prefix code before the number tells which width is used. Each width's prefix is one bit longer than that of
+    /// the previous width.
     private static let widths = [3, 6, 9, 12, 18, 25, 56]
 
     mutating func write(variable value: Int64) {
@@ -67,7 +70,7 @@ extension BitWriter {
             write(0xff, bits: 8)
             return write(value, bits: 64)
         }
-        // The prefix is `step + 1` one bits, followed by a zero bit.
+        // The prefix consists of `step + 1` set bits, followed by a zero bit.
         write(UInt64(1) << UInt64(step + 2) - 2, bits: step + 2)
         write(value, bits: Self.widths[step])
     }
@@ -76,7 +79,10 @@ extension BitWriter {
 /// Writes each float as its XOR with the previous float (Gorilla paper, section 4.1.2).
 struct XORDifference {
     private var last: UInt64
-    /// The leading and trailing zero counts of the current XOR window; nil until the first window is written.
+    /// The current XOR window, which is the range of an XOR's bits that gets written.
+    ///
+    /// The window is given as the numbers of leading and trailing zero bits outside it. It is nil until the first
+    /// non-zero XOR is written.
     private var window: (leading: Int, trailing: Int)?
 
     init(after value: Double) { last = value.bitPattern }
@@ -93,7 +99,7 @@ struct XORDifference {
         let difference = value.bitPattern ^ last
         last = value.bitPattern
         guard difference != 0 else { return bits.write(0, bits: 1) }
-        // Five bits hold the number of leading zeros.
+        // The field for the number of leading zeros has five bits, so the number is capped at 31.
         let leading = min(difference.leadingZeroBitCount, 31)
         let trailing = difference.trailingZeroBitCount
         if let window, leading >= window.leading, trailing >= window.trailing {

@@ -8,7 +8,9 @@ package struct PrometheusChunk: Sendable, Equatable {
     package enum Encoding: UInt8, Sendable {
         case floats = 1
         case floatHistograms = 3
-        /// XOR2; like `floatHistogramsWithStarts`, it needs a Prometheus version that supports start timestamps.
+        /// Floats in the XOR2 encoding.
+        ///
+        /// This encoding and `floatHistogramsWithStarts` need a Prometheus version that supports start timestamps.
         case floatsWithStarts = 4
         case floatHistogramsWithStarts = 6
 
@@ -51,7 +53,10 @@ package struct PrometheusChunk: Sendable, Equatable {
         return interleaved(floats, histograms, samples)
     }
 
-    /// Orders float and histogram chunks by time; if they overlap, it cuts new chunks wherever the sample kind changes.
+    /// Orders float and histogram chunks by time.
+    ///
+    /// If the floats and the histograms overlap in time, the samples are encoded again, and a new chunk starts wherever
+    /// the sample kind changes.
     private static func interleaved(
         _ floats: [PrometheusChunk],
         _ histograms: [PrometheusChunk],

@@ -24,8 +24,8 @@ enum PrometheusHistograms {
         let first = columns.values[range.lowerBound]
         let starts = StartFields(columns.startTimestamps, columns.timestamps, in: range)
         var header = PrometheusChunk.count(range.count) + [starts?.header ?? flags(first.resetHint)]
-        // If there are start timestamps, their header takes the place of the flags byte, and the flags move to the top
-        // bits of the sample count.
+        // The third header byte normally holds the flags. If there are start timestamps, that byte holds
+        // ``StartFields/header`` instead, and the flags move to the top two bits of the sample count.
         if starts != nil { header[0] |= flags(first.resetHint) }
         var bits = BitWriter(header: header)
         write(layoutOf: first, to: &bits)
@@ -55,7 +55,7 @@ enum PrometheusHistograms {
         )
     }
 
-    /// Encodes the chunk's counter reset hint in the first two bits.
+    /// Returns the flags byte, whose two highest bits hold the chunk's counter reset hint.
     private static func flags(_ hint: Histogram.ResetHint) -> UInt8 {
         switch hint {
         case .unknown: 0b0000_0000
@@ -107,7 +107,9 @@ enum PrometheusHistograms {
 }
 
 extension Histogram {
-    /// All numbers of a sample, in the order of the chunk; a staleness marker has no buckets.
+    /// The histogram's count, zero count, sum and bucket counts, in the order in which a chunk stores them.
+    ///
+    /// A staleness marker has no bucket counts.
     fileprivate var floats: [Double] {
         [count, zeroCount, sum] + positive.counts + negative.counts
     }

@@ -11,8 +11,9 @@ struct StartFields {
     /// The index of the first sample whose start differs from the one before.
     private let firstChange: Int?
 
+    /// Prepares the start timestamps of the samples in `range`; nil if none of these samples has a start timestamp.
+    ///
     /// - Parameter range: The indexes of at most 127 samples.
-    /// - Returns: nil if none of them has a start timestamp.
     init?(_ starts: [Int64], _ timestamps: [Int64], in range: Range<Int>) {
         guard !starts.isEmpty, starts[range].contains(where: { $0 != 0 }) else { return nil }
         self.starts = starts

@@ -1,6 +1,6 @@
 internal import MetricsModel
 
-/// Writes floats with start timestamps into a chunk of Prometheus with the encoding XOR2.
+/// Writes floats with start timestamps as a Prometheus chunk in the XOR2 encoding.
 struct XOR2Writer {
     private var bits: BitWriter
     /// The XOR state, relative to the last value that is not a staleness marker.

@@ -1,7 +1,8 @@
 internal import ChunkCoding
 internal import MetricsModel
 
-/// Cuts, the head's part of a flush: samples before a time are frozen, stored in blocks, and then dropped from memory.
+/// Implements cuts: the samples before a given time are frozen, so that a flush can store them in blocks and then drop
+/// them from memory.
 ///
 /// A cut takes effect immediately, but it visits the series a few at a time, in slices. If a series is about to change
 /// before the cut has reached it, the cut visits that series first. This keeps the head locked only briefly, and gives
@@ -35,7 +36,8 @@ extension Head {
         return true
     }
 
-    /// Does a part of the work of the newest cut.
+    /// Visits the next slice of series for the newest cut, and moves their samples from before the cut's end into the
+    /// cut.
     ///
     /// - Parameter limit: The maximum number of series to visit; the call stops earlier if it has to compress many
     ///   histogram buckets.
@@ -93,7 +95,9 @@ extension Head {
 
     // MARK: Visiting series
 
-    /// Moves a series' samples from before the end of the newest cut into that cut, unless that has already been done.
+    /// Visits a series for the newest cut, unless the cut has visited it already.
+    ///
+    /// The series' samples that are older than the cut's end become part of the cut.
     @inline(never)
     mutating func visitBeforeChange(_ number: UInt32) {
         let record = records[number]

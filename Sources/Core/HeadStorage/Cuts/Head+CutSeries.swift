@@ -5,8 +5,8 @@ public import MetricsModel
 extension Head {
     /// The series of a cut that have samples in a window, in no particular order.
     ///
-    /// Labels and chunks are copied, so that chunks can be decoded without a lock on the head. Reading slice by slice
-    /// keeps the lock short.
+    /// Labels and chunks are copied, so that chunks can be decoded without a lock on the head. Callers read one slice
+    /// at a time, so that they hold the lock only briefly.
     ///
     /// - Parameter slice: The series to read, as indexes in 0 ..< ``cutSeriesCount(_:)``. A series keeps its index for
     ///   the lifetime of the cut.
@@ -19,14 +19,16 @@ extension Head {
         }
     }
 
-    /// Like ``cutSeries(_:window:slice:)``, but faster for a cut with many windows if they are read newest first.
+    /// Like ``cutSeries(_:window:slice:)``, but faster for a cut with many windows if the windows are read newest
+    /// first.
     ///
     /// For each series, the cut remembers how far the previous read got in the chunk list, and the next read continues
     /// from there. Otherwise, reading a window would walk past the chunks of all newer windows.
     ///
     /// - Parameters:
     ///   - count: The maximum number of series to look at.
-    ///   - size: The size of the result in bytes at which copying stops; a larger series is returned in parts.
+    ///   - size: A soft limit in bytes: no further series is copied once the result has reached this size. A single
+    ///     series that exceeds the limit is returned in parts, over several calls.
     package mutating func readCutSeries(
         _ id: UInt64,
         window: Int64,
@@ -101,7 +103,8 @@ extension Head {
         var chunk = start
         while chunk != CellArena.none {
             let header = chunks.header(chunk)
-            // The list is sorted by descending start time, so no further chunk can be in the window.
+            // The series' chunks are linked in descending order of start time, so no further chunk can be in the
+            // window.
             guard header.pointee.minTime >= window else { break }
             if header.pointee.cut == cut.mark, header.pointee.minTime < end { list.append(chunk) }
             chunk = header.pointee.older
