@@ -33,10 +33,11 @@ struct Annotation: Hashable, Sendable {
         case forcedMonotonicity
         /// The query treats a series of deltas as running totals; specific to Engram, see ``TotalSelectors``.
         case deltasAsTotals
-        /// A window is too short to derive a rate from its only delta; specific to Engram, see
-        /// ``DeltaWindow/isTooShort``.
+        /// A window contains only one delta sample and is too short to derive a rate from that sample.
+        ///
+        /// This annotation is specific to Engram; see ``DeltaWindow/isTooShort``.
         case shortDeltaWindow
-        /// An annotation of any other kind, received as text from another querier.
+        /// An annotation that was received from another querier, which sends the message text instead of the kind.
         case told(ByteString, isWarning: Bool, hasDetails: Bool)
     }
 

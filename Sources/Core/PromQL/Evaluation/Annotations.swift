@@ -17,8 +17,8 @@ struct Annotations: Sendable {
     /// Adds an annotation.
     ///
     /// - Parameters:
-    ///   - place: A range that starts at the position shown in the message, and ends where the operation that caused
-    ///     the annotation ends; see ``SourceRange/pointing(to:)``.
+    ///   - place: A range of the query text. Its start is the position that the message shows. Its end is the end of
+    ///     the operation that caused the annotation; see ``SourceRange/pointing(to:)``.
     ///   - fix: The details for ``Annotation/Kind/forcedMonotonicity``.
     mutating func add(_ annotation: Annotation, at place: SourceRange, fix: MonotonicityFix? = nil)
     {

@@ -19,7 +19,7 @@ protocol ElementStream: AnyObject, Sendable {
     /// If so, the elements' labels stay distinct when these three labels are removed.
     var hasOneName: Bool { get }
 
-    /// Returns a writer for the elements' series keys that omits the labels which `projection` drops.
+    /// Returns an object that writes the series key of an element, without the labels that `projection` drops.
     func keys(_ projection: LabelProjection) -> any SeriesKeys
 
     /// Whether the metric name of an element is removed at the end of the query.
@@ -40,15 +40,16 @@ extension ElementStream {
 
 /// The memory that one thread needs to compute elements.
 ///
-/// It is used again for each element.
+/// The thread reuses this memory for each element.
 ///
-/// Not Sendable, because only one thread may use it at a time.
+/// The class is not `Sendable`, because only one thread may use it at a time.
 final class EvaluationMemory {
     /// The element that was computed last.
     let column: StepColumn
     /// The samples of a series.
     var samples = SampleColumns()
-    /// The runs of samples that summaries have omitted between the entries of ``samples``.
+    /// The runs of samples that lie between the entries of ``samples`` but were not read, because summaries describe
+    /// them.
     var omitted: [OmittedSamples] = []
     var annotations = Annotations()
     /// See ``QueryStatistics``.
@@ -64,10 +65,11 @@ final class EvaluationMemory {
     var resets = ResetCursor()
     /// The source's encoded timestamps for the current series; see ``SeriesSource/readValues(_:into:_:accept:)``.
     var encodedTimes: [UInt8] = []
-    /// How many more cache misses this thread accepts before it stops reading series without their timestamps.
+    /// The number of failed values-only reads that this thread still tolerates before it stops trying such reads.
     ///
-    /// Such a values-only read succeeds only if ``GrowthShapes`` has cached the series' timestamps. After a miss the
-    /// series is read again, which wastes time if most series have different timestamps. Each hit allows one more miss.
+    /// A values-only read skips decoding the timestamps of a series. It succeeds only if ``GrowthShapes`` has cached
+    /// those timestamps. Otherwise the series must be read again, which wastes time if most series have different
+    /// timestamps. Each successful read raises the number by one.
     var remainingWastedReads = 256
 
     /// Charges the memory of ``samples`` to the query's account.
@@ -123,7 +125,7 @@ final class ListStream: ElementStream {
     func compute(_ index: Int, _ memory: EvaluationMemory) { memory.column.assign(columns[index]) }
 }
 
-/// Writes the keys of columns without some of their labels.
+/// Writes the series key of a column, without the labels that `projection` drops.
 private struct ColumnKeys: SeriesKeys {
     let columns: [SeriesColumn]
     let projection: LabelProjection

@@ -21,7 +21,7 @@ extension Evaluation {
         ordersAllOperands && !expression.hasOrder ? try sortedByLabels(columns) : columns
     }
 
-    /// Whether the result of an operator between two vectors must have the order of its operands.
+    /// Whether the results of an operator between two vectors must keep the order of the operands' elements.
     func keepsOrder(_ node: BinaryOperation, _ grid: StepGrid) -> Bool {
         !grid.isRange && (ordersAllOperands || node.hasChosenOrder)
     }

@@ -66,7 +66,7 @@ extension Evaluation {
         }
     }
 
-    /// The argument of a date function, or the times of the steps if there is none.
+    /// Returns the argument of a date function, or the times of the steps if the call has no argument.
     private func dates(_ call: Call, _ grid: StepGrid) throws(EvaluationError) -> any ElementStream
     {
         guard call.arguments.isEmpty else { return try stream(call.arguments[0], grid) }
@@ -102,8 +102,7 @@ extension Evaluation {
         }
     }
 
-    /// Whether an operation that changes values removes the metric name immediately, or marks it for removal at the end
-    /// of the query.
+    /// How an operation that changes values removes the metric name: immediately, or at the end of the query.
     var namePolicy: NamePolicy { delaysNameRemoval ? .markToDrop : .drop }
 
     /// Returns a stream that transforms the values of its elements and drops their metric names.

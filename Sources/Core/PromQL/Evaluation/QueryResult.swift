@@ -17,7 +17,7 @@ public struct QueryResult: Sendable {
     /// One element of an instant vector.
     public struct VectorElement: Sendable {
         public var labels: Labels
-        /// Milliseconds.
+        /// The time of the element in milliseconds since the Unix epoch.
         public var timestamp: Int64
         public var value: SampleValue
     }
@@ -25,7 +25,7 @@ public struct QueryResult: Sendable {
     /// One series of a matrix.
     public struct ResultSeries: Sendable {
         public var labels: Labels
-        /// Milliseconds, ascending.
+        /// The times of the floats in `values`, in milliseconds since the Unix epoch, ascending.
         public var timestamps: [Int64]
         public var values: [Double]
         /// Points that are histograms.
@@ -35,9 +35,13 @@ public struct QueryResult: Sendable {
     }
 
     public var value: Value
-    /// The warning messages with positions, without duplicates, in the order in which they occurred.
+    /// The warning messages, without duplicates, in the order in which they occurred.
+    ///
+    /// A warning from the evaluation ends with the line and column in the query that it refers to.
     public var warnings: [String]
-    /// The info messages with positions, without duplicates, in the order in which they occurred.
+    /// The info messages, without duplicates, in the order in which they occurred.
+    ///
+    /// Each message ends with the position in the query that it refers to.
     public var infos: [String]
     public var statistics: QueryStatistics
     /// The work of each node of the plan; nil unless it was requested.

@@ -23,7 +23,7 @@ final class SelectorStream: ElementStream {
     /// The position in the query text that annotations point to.
     private let position: SourceRange
     private let content: Content
-    /// The float values that the reader of the elements needs.
+    /// Whether the consumer of this stream needs the float values, or only needs to know which are staleness markers.
     private let needed: NeededValues
 
     init(

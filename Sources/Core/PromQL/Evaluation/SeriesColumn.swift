@@ -20,7 +20,7 @@ struct SeriesColumn: Sendable {
     /// Otherwise it has the same length as ``values``. At a step with a histogram, the float is absent.
     var histograms: [Histogram?] = []
 
-    /// The steps of ``values``.
+    /// The steps that ``values`` covers.
     var steps: Range<Int> { firstStep..<firstStep + values.count }
 
     var hasHistograms: Bool { !histograms.isEmpty }
@@ -104,9 +104,7 @@ struct ColumnBuilder {
 
     var isEmpty: Bool { values.isEmpty }
 
-    /// Appends a float.
-    ///
-    /// An absent one is skipped.
+    /// Appends a float, unless it is the marker for absent values.
     mutating func append(_ value: Double, at step: Int) {
         guard !value.isAbsent else { return }
         extend(to: step, value)

@@ -4,7 +4,7 @@ public import MetricsModel
 ///
 /// Their samples are decoded only when the evaluation needs them.
 ///
-/// An evaluation reads series on several threads at the same time, most of them exactly once.
+/// An evaluation reads several series at the same time, on different threads. Most series are read exactly once.
 public protocol SeriesSource: Sendable {
     var count: Int { get }
 
@@ -16,12 +16,13 @@ public protocol SeriesSource: Sendable {
     /// the order in which results are added up.
     func labels(at index: Int) -> Labels
 
-    /// A number that locates a series in the order of all possible series, called its *place*.
+    /// Returns a number that sets the position of a series among all possible series, called its *place*.
     ///
     /// Places ascend with `index` and are spread evenly over `UInt64`. Aggregations first add up the series within
-    /// fixed ranges of places, and then add up these partial sums. A place should not depend on the other series. The
-    /// order of the additions is then fixed, so series that have samples only at other steps do not affect the rounding
-    /// at a step.
+    /// fixed ranges of places, and then add up these partial sums.
+    ///
+    /// A place should not depend on the other series. The order of the additions at one step, and thus their rounding,
+    /// then does not depend on series that have samples only at other steps.
     func place(at index: Int) -> UInt64
 
     /// Calls the body with the canonical key of a series' labels.
@@ -30,7 +31,7 @@ public protocol SeriesSource: Sendable {
     /// Calls the body with the metric name of a series; it is empty if there is none.
     func withName(at index: Int, _ body: (UnsafeBufferPointer<UInt8>) -> Void)
 
-    /// Returns a writer for the series' keys that omits the labels which `projection` drops.
+    /// Returns an object that writes the key of a series, without the labels that `projection` drops.
     func keys(_ projection: LabelProjection) -> any SeriesKeys
 
     /// Whether any series has a label with one of these names.
@@ -43,7 +44,7 @@ public protocol SeriesSource: Sendable {
     /// - Throws: The reason why the samples cannot be read. The query then fails with it.
     func read(_ index: Int, into columns: inout SampleColumns) throws
 
-    /// Reads a series; float values that `needed` does not include may be returned as 0.
+    /// Reads a series; if `needed` is `markers`, every float except the staleness markers may be returned as 0.
     func read(_ index: Int, needed: NeededValues, into columns: inout SampleColumns) throws
 
     /// Reads a series, and may omit the floats between the windows.
@@ -159,7 +160,7 @@ extension LabelNameSet {
     package static var temporality: LabelNameSet { DeltaWindow.label }
 }
 
-/// Writes the keys of the series of a source, each without some of its labels.
+/// Writes the key of a series of a source, leaving out the labels that a ``LabelProjection`` drops.
 public protocol SeriesKeys: Sendable {
     /// Appends the canonical key of the series at `index`.
     func append(_ index: Int, to key: inout [UInt8])

@@ -10,7 +10,7 @@ final class StepColumn {
     let values: UnsafeMutablePointer<Double>
     /// The steps that may have a value; empty if the element has none.
     private(set) var span: Range<Int> = 0..<0
-    /// Empty if no step has a histogram; otherwise one entry for each step of the grid.
+    /// The histogram at each step of the grid; the array is empty if no step has a histogram.
     private(set) var histograms: [Histogram?] = []
 
     /// The memory error that prevented adding a histogram; the column is then incomplete, so the evaluation must fail.
@@ -41,9 +41,7 @@ final class StepColumn {
     /// Removes all values, so that steps can be appended one by one.
     func removeAll() { setFloats(0..<0) }
 
-    /// Appends a float.
-    ///
-    /// An absent one is skipped.
+    /// Appends a float, unless it is the marker for absent values.
     @inline(__always)
     func append(_ value: Double, at step: Int) {
         guard !value.isAbsent else { return }
@@ -129,7 +127,7 @@ final class StepColumn {
         }
     }
 
-    /// A copy of the steps with values; nil if there are none.
+    /// Copies the values into a ``SeriesColumn``, without the empty steps at both ends; nil if no step has a value.
     func column(_ labels: @autoclosure () -> Labels, dropsName: Bool) -> SeriesColumn? {
         var first = span.lowerBound
         var end = span.upperBound

@@ -252,7 +252,9 @@ private enum Hyperbolic {
         value.magnitude > 21 ? halfExponential(value).magnitude : cosh(value)
     }
 
-    /// The approximate value of `sinh` far from 0, whose magnitude is also the approximate value of `cosh`.
+    /// Returns `exp(|value|) / 2` with the sign of `value`.
+    ///
+    /// Far from 0, this approximates `sinh`, and its magnitude approximates `cosh`.
     private static func halfExponential(_ value: Double) -> Double {
         let half = exp(value.magnitude) * 0.5
         return value < 0 ? -half : half

@@ -16,7 +16,7 @@ struct FunctionDefinition: Sendable {
     private(set) var neededLabels: NeededLabels?
     /// The parts of histograms that the function reads.
     ///
-    /// If nil, it needs the same parts as the enclosing function.
+    /// If nil, the argument must supply the same parts that the enclosing expression needs from the function's result.
     private(set) var histogramParts: HistogramParts?
 
     /// A method of ``Evaluation`` that computes a call for all steps of a grid.

@@ -56,7 +56,7 @@ enum RangeComputation: Sendable {
         }
     }
 
-    /// The float values that the computation needs.
+    /// Whether the computation needs the float values, or only needs to know which are staleness markers.
     var neededValues: NeededValues {
         switch self {
         case .samples(.count), .samples(.presence): .markers

@@ -3,7 +3,7 @@ internal import MetricsModel
 /// A range function with the values of its scalar arguments.
 struct RangeFunction: Sendable {
     let computation: RangeComputation
-    /// The values of the scalar arguments at all steps, in order.
+    /// The values of the scalar arguments: `parameters[i][step]` is the value of the i-th scalar argument at a step.
     let parameters: [[Double]]
     /// The position that annotations point to: the first argument, even if it is not the range vector.
     let place: SourceRange

@@ -2,8 +2,8 @@ internal import Glibc
 
 /// Computes the bounds of buckets with exponential schemas.
 ///
-/// It works for any index and schema, because histograms arrive over the network and may contain any values. Storage
-/// does not accept schemas above 8; for those, bounds are rounded down to the bounds of schema 8.
+/// The functions accept any index and schema, because histograms arrive over the network and may contain any values.
+/// Storage does not accept schemas above 8. For such a schema, each bound is rounded down to a bound of schema 8.
 enum BucketBounds {
     /// The upper bound of a positive bucket: 2^(index · 2^−schema).
     ///
@@ -31,8 +31,9 @@ enum BucketBounds {
     /// The bounds of schema 8 from 1 to 2: 2^(i/256) for each i.
     ///
     /// Each bound is a product of repeated square roots of 2, one for each set bit of i: the highest bit stands for √2,
-    /// the next for the square root of that, and so on. √2 is computed as 2·(1/√2) and multiplied first. This gives
-    /// exactly the bounds of Prometheus; most results of `exp2` differ from them in the last digit.
+    /// the next for the square root of √2, and so on. √2 is computed as 2/√2, and the factors are multiplied from the
+    /// highest bit to the lowest. This method gives exactly the bounds of Prometheus, whereas most results of `exp2`
+    /// differ from those bounds in the last digit.
     private static let significands: [Double] = {
         var roots = [2 / 2.0.squareRoot()]
         while roots.count < 8 { roots.append(roots[roots.count - 1].squareRoot()) }

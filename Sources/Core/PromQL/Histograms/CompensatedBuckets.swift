@@ -2,7 +2,7 @@ internal import MetricsModel
 
 /// Sums of the buckets of one sign, with compensation of rounding errors.
 struct CompensatedBuckets: Sendable {
-    /// Strictly ascending.
+    /// The indexes of the buckets, strictly ascending.
     private var indexes: [Int32]
     /// One sum for each of ``indexes``.
     private var sums: [KahanSum]

@@ -6,7 +6,7 @@ struct HistogramInterpolation {
     let left: Histogram
     let rightTime: Int64
     let right: Histogram
-    /// Whether the counter was reset between them.
+    /// Whether the counter was reset between the two histograms.
     let isReset: Bool
 
     /// The histogram at a time between the two histograms, or at the time of one of them.
@@ -78,10 +78,11 @@ extension HistogramSeries {
         }
     }
 
-    /// The indexes from the sample for the window's start to the sample for its end.
+    /// Returns the indexes of the samples that an `anchored` or `smoothed` window uses.
     ///
-    /// The range begins with the last sample at or before the start, or with the first sample if there is none. It ends
-    /// with the last sample; for a smoothed window, with the first sample at or after the end, if there is one.
+    /// The range begins with the last sample at or before the window's start, or with the first sample if there is
+    /// none. It normally ends with the last sample. For a smoothed window, it ends with the first sample at or after
+    /// the window's end, if there is one.
     func extendedSamples(of window: HistogramWindow, isSmoothed: Bool) -> Range<Int>? {
         var first = window.last
         while first > window.first, timestamps[first] > window.start { first -= 1 }
@@ -94,11 +95,12 @@ extension HistogramSeries {
         return first..<last + 1
     }
 
-    /// The value of a `smoothed` instant selector at a time, computed from the samples around it.
+    /// The value of a `smoothed` instant selector at the evaluation time, computed from the samples around that time.
     ///
-    /// - Parameter window: The samples within the lookback on both sides of the time, which is the end of the
-    ///   window.
-    /// - Returns: The sample at the time; otherwise an interpolated one; otherwise the last one before it.
+    /// - Parameter window: The samples within the lookback before and after the evaluation time. `window.end` is the
+    ///   evaluation time.
+    /// - Returns: The sample at exactly that time, if there is one. Otherwise a value interpolated between the samples
+    ///   before and after it, or the last earlier sample if there is no later one.
     func smoothedValue(in window: HistogramWindow) -> HistogramOutcome {
         var next = window.indexes.upperBound
         while next > window.first, timestamps[next - 1] >= window.end { next -= 1 }

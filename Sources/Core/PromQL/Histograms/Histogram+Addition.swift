@@ -134,9 +134,9 @@ extension Histogram.Buckets {
         }
     }
 
-    /// Merges the buckets of `other` from position `otherStart` on.
+    /// Merges the buckets of `other` from position `otherStart` on into this list.
     ///
-    /// The first of these buckets is new, and is inserted at position `start`.
+    /// This list does not yet contain the bucket at `otherStart`, which is inserted at position `start`.
     private mutating func merge(
         _ other: Histogram.Buckets,
         from otherStart: Int,

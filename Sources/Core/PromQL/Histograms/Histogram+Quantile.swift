@@ -9,8 +9,9 @@ extension Histogram {
         if share < 0 { return HistogramEstimate(-.infinity) }
         if share > 1 { return HistogramEstimate(.infinity) }
         if count == 0 || share.isNaN { return HistogramEstimate(.nan) }
-        // The rank is normally counted from the nearer end. If there are NaN observations it must be counted from
-        // below, because they are part of `count` but are in no bucket.
+        // The search for the rank starts at the lowest bucket for quantiles below 0.5, and otherwise at the highest.
+        // NaN observations are part of `count` but are in no bucket, so a histogram that has any must be searched from
+        // the lowest bucket.
         let goesUp = sum.isNaN || share < 0.5
         let rank = (goesUp ? share : 1 - share) * count
         let buckets = buckets
@@ -35,12 +36,15 @@ extension Histogram {
         )
     }
 
-    /// The bucket that contains a rank; if there is none, the last bucket that was visited.
+    /// The result of searching the buckets for a rank.
+    ///
+    /// `bucket` is the bucket that contains the rank. If no bucket contains it, `bucket` is the last one that was
+    /// visited.
     private struct WalkEnd {
         var bucket: HistogramBucket
-        /// The count of all buckets up to and including this one.
+        /// The number of observations in all visited buckets, including `bucket`.
         var reached: Double
-        /// The count of all buckets after this one.
+        /// Returns the number of observations in the buckets that were not visited.
         var rest: () -> Double
     }
 
@@ -71,9 +75,9 @@ extension Histogram {
         }
     }
 
-    /// Narrows a bucket to the bounds between which the quantile is interpolated.
+    /// Returns the quantile if `bucket` does not allow interpolation, because one of its bounds is infinite.
     ///
-    /// - Returns: The quantile itself if the bucket's bounds do not allow interpolation; otherwise nil.
+    /// Otherwise it returns nil, and narrows `bucket` to the bounds between which the caller must interpolate.
     private func fixedQuantile(_ bucket: inout HistogramBucket) -> Double? {
         guard usesCustomBounds else {
             if bucket.lower < 0, bucket.upper > 0 { bucket = narrowed(bucket) }

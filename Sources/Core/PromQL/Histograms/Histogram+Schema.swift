@@ -1,11 +1,11 @@
 internal import MetricsModel
 
 extension Histogram {
-    /// The histogram at a lower resolution.
+    /// Returns the histogram at the lower resolution of schema `target`.
     ///
-    /// It is unchanged if it has custom bounds, or already this resolution or a lower one.
+    /// The histogram is unchanged if it has custom bounds, or if its schema is not higher than `target`.
     ///
-    /// Each step merges pairs of buckets: index i becomes ⌈i / 2⌉.
+    /// Lowering the schema by 1 merges pairs of buckets: index i becomes ⌈i / 2⌉.
     func reduced(toSchema target: Int8) -> Histogram {
         var result = self
         result.reduce(toSchema: target)

@@ -2,7 +2,7 @@ internal import Glibc
 internal import MetricsModel
 
 extension Histogram {
-    /// The observations that remain when a histogram is cut at a value.
+    /// Which observations remain when a histogram is trimmed: those below the limit or those above it.
     enum KeptSide {
         case below
         case above
@@ -124,7 +124,7 @@ private struct TrimLimits {
 
     /// The remaining part of a bucket that begins at −Inf.
     ///
-    /// If its upper bound is positive, it is assumed to begin at 0.
+    /// If the bucket's upper bound is positive, the bucket is treated as beginning at 0.
     private func keptFromInfinity(of bucket: HistogramBucket) -> KeptShare {
         let isBounded = bucket.upper != .infinity
         switch side {

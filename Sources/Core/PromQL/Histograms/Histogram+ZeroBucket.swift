@@ -10,10 +10,10 @@ struct WidenedZeroBucket: Sendable, Hashable {
 }
 
 extension Histogram {
-    /// The zero bucket with a higher threshold, including the buckets that it then contains.
+    /// Returns the zero bucket widened to a higher threshold, with the counts of the buckets that it absorbs.
     ///
-    /// If the threshold falls inside a non-empty bucket, it is raised to that bucket's bound that is farther from 0.
-    /// This is repeated for the positive and negative buckets until the threshold splits no non-empty bucket.
+    /// If the threshold falls inside a non-empty bucket, it is raised to that bucket's outer bound (the one farther
+    /// from 0). This is repeated for the positive and negative buckets until the threshold splits no non-empty bucket.
     func widenedZeroBucket(threshold wanted: Double) -> WidenedZeroBucket {
         var threshold = wanted
         guard threshold > zeroThreshold else {

@@ -24,10 +24,10 @@ public struct HistogramBucket: Sendable, Hashable {
         self.count = count
     }
 
-    /// The share of the bucket's width that is below a value inside of it.
+    /// The share of the bucket's width that lies below `value`, which must be inside the bucket.
     ///
-    /// - Parameter isLinear: If false, the scale is logarithmic, on which all exponential buckets have the same
-    ///   width; negative buckets are mirrored.
+    /// - Parameter isLinear: If false, the width is measured on a logarithmic scale, on which all exponential buckets
+    ///   have the same width. For a negative bucket, that scale is mirrored at 0.
     func share(below value: Double, isLinear: Bool) -> Double {
         if isLinear { return (value - lower) / (upper - lower) }
         let lowerLog = log2(lower.magnitude)

@@ -23,8 +23,8 @@ struct HistogramMean: Sendable {
         if !isIncremental {
             magnitudeLimit += histogram.totalMagnitude
             if magnitudeLimit < .greatestFiniteMagnitude / 2 {
-                // The sum is far from overflowing, so add in place. Only near an overflow is a copy of the sum needed,
-                // to undo the addition.
+                // The sum is far from overflowing, so add in place. Near an overflow, the code below adds to a copy
+                // instead, so that it can discard the addition.
                 try state.add(histogram)
                 count += 1
                 return

@@ -84,7 +84,8 @@ extension HistogramSeries {
             if toStart >= threshold { toStart = average / 2 }
             let count = values[window.first].count
             if isCounter, growth > 0, count >= 0 {
-                // A counter is never below 0, so extrapolation stops at the time at which it was 0.
+                // A counter is never negative, so extrapolate backwards only to the time at which the count would reach
+                // 0.
                 let toZero = sampled * (count / growth)
                 if toZero < toStart { toStart = toZero }
             }
@@ -152,7 +153,8 @@ extension HistogramSeries {
 
     /// The lowest schema of some samples; nil if they mix exponential and custom buckets.
     ///
-    /// Adds the note `notACounter` if a gauge comes before the first incompatible sample.
+    /// Adds the note `notACounter` if one of the samples is a gauge. The check stops at the first sample with a
+    /// different kind of buckets.
     func commonSchema(of samples: Range<Int>, _ notes: inout HistogramNotes) -> Int8? {
         let isCustom = values[samples.lowerBound].usesCustomBounds
         var lowest = values[samples.lowerBound].schema

@@ -4,7 +4,7 @@ internal import MetricsModel
 ///
 /// Consecutive histograms are compared only once, not again for each window. The series contains no staleness markers.
 struct HistogramSeries {
-    /// Milliseconds, ascending.
+    /// The timestamps of the histograms in milliseconds, ascending.
     let timestamps: [Int64]
     /// One histogram for each of ``timestamps``.
     let values: [Histogram]
@@ -18,7 +18,7 @@ struct HistogramSeries {
     private var changeCounts: [Int32] = []
     /// Whether all histograms have the same schema and none is a gauge.
     ///
-    /// Windows then need no checks.
+    /// If so, `rate` and `increase` need not check the schemas and reset hints in each window.
     private(set) var isUniformCounter = false
     private(set) var hasOverlaps = false
 
@@ -89,7 +89,7 @@ struct HistogramSeries {
         return resetIndexes[lower..<upper]
     }
 
-    /// Whether any sample in the window has a start timestamp before the previous sample.
+    /// Whether any sample in the window has a start timestamp that is earlier than the time of the previous sample.
     func overlaps(in window: Range<Int>) -> Bool {
         hasOverlaps && window.dropFirst().contains { isOverlap(at: $0) }
     }

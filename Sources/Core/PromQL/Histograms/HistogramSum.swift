@@ -122,9 +122,9 @@ struct HistogramSum: Sendable {
         zeroThreshold = threshold
     }
 
-    /// The sum's buckets without their Kahan compensation terms.
+    /// A histogram with the buckets of this sum, without their Kahan compensation terms.
     ///
-    /// It is only used to determine bucket layouts.
+    /// This histogram is only used to determine bucket layouts.
     private var leading: Histogram {
         Histogram(
             schema: schema,

@@ -1,6 +1,6 @@
 public import MetricsModel
 
-/// The source for a selector whose series were already counted where they are stored, as a pushed-down `count`.
+/// A source of series counts, for a `count` aggregation that was pushed down to where the series are stored.
 ///
 /// The source has one series for each group. That series has a single sample, whose value is the number of series in
 /// the group. See ``PlannedSelector/countedBy``.

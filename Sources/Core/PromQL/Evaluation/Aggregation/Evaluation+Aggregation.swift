@@ -22,9 +22,9 @@ extension Evaluation {
         }
         var columns = try vector(node.expression, grid)
         switch node.expression.withoutParentheses {
-        // `topk` and similar aggregations break ties by the order of the elements. The order of the result of an
-        // aggregation or a binary operation may depend on other steps, so such an operand is sorted into a fixed order
-        // first.
+        // `topk` and similar aggregations break ties by the order of their input elements. If the input is an
+        // aggregation or a binary operation, its order at one step may depend on the other steps of the query. Such an
+        // input is therefore sorted into a fixed order first.
         case .aggregation, .binary: columns = ListStream(columns, grid).columns
         default: break
         }

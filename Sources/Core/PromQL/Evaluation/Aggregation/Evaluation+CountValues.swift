@@ -39,9 +39,9 @@ private struct ValueCounts {
     private var label: String
     private let projection: LabelProjection
     private let budget: SampleBudget
-    /// Whether the result keeps the label.
+    /// Whether the result keeps the label that holds the counted value.
     ///
-    /// It is removed if `without` names it.
+    /// The label is removed if the `without` clause names it.
     private let keepsLabel: Bool
     private var index = GroupIndex()
     /// The group number of each occurrence of a value; `steps` holds the step of each occurrence.
@@ -64,16 +64,17 @@ private struct ValueCounts {
         keepsLabel = name.withUTF8 { projection.remains($0) }
     }
 
-    /// Sets the element whose values come next.
+    /// Begins a new element; the following calls of `add` count the values of this element.
     mutating func begin(_ labels: Labels) {
         projection.project(labels, replacing: &base)
         if !known.isEmpty { known.removeAll(keepingCapacity: true) }
         newest = nil
     }
 
-    /// Counts a float.
+    /// Counts one occurrence of a float value at a step.
     ///
-    /// Neighbouring values are often equal, and the label is made only once for each distinct value.
+    /// The value is formatted as a label only the first time that it occurs in an element. Later occurrences find their
+    /// group in `known`, or in `newest` if the value is the same as the previous one.
     mutating func add(_ value: Double, at step: Int) throws(EvaluationError) {
         let bits = value.bitPattern
         if let newest, newest.bits == bits { return count(newest.group, at: step) }
@@ -111,7 +112,7 @@ private struct ValueCounts {
         return group
     }
 
-    /// One column for each group, in the order in which they first occurred.
+    /// Returns one column for each group, in the order in which the groups first occurred.
     func columns(_ control: EvaluationControl) throws(EvaluationError) -> [SeriesColumn] {
         let members = GroupMembers(groups, groupCount: index.count)
         var stop = StopCheck(control)

@@ -64,7 +64,7 @@ extension EvaluationMemory {
         }
     }
 
-    /// Counts for each step the samples of the current series in its window.
+    /// Adds the samples of the current series in each step's window to the per-step statistics.
     func countSteps(in windows: WindowGrid) {
         guard stepCounts != nil else { return }
         countRead(windows.end)

@@ -30,11 +30,11 @@ extension Evaluation {
         return result
     }
 
-    /// The `k` largest or smallest elements of each group.
+    /// Selects the `k` largest or smallest elements of each group, for `topk` and `bottomk`.
     ///
-    /// NaN comes last; of equal elements the first ones are chosen.
+    /// NaN ranks after all other values. If values are equal, the earlier element is chosen.
     ///
-    /// For a single step the elements are sorted by value, otherwise they keep their order.
+    /// If the query has a single step, the result is sorted by value. Otherwise the elements keep their order.
     func extremes(
         _ columns: [SeriesColumn],
         _ groups: [AggregationGroups.Group],

@@ -11,9 +11,10 @@ struct GroupDispute {
         var customBounds: [Double] = []
     }
 
-    /// The first series in label order that has a float.
+    /// Of the series that have a float, the first in label order.
     ///
-    /// The next two properties hold the first series with exponential buckets and the first with custom buckets.
+    /// Likewise, `exponential` is the first series with exponential buckets, and `custom` is the first with custom
+    /// buckets.
     private var float: Member?
     private var exponential: Member?
     private var custom: Member?
@@ -54,7 +55,7 @@ struct GroupDispute {
         right.map { left.labels < $0.labels } ?? true
     }
 
-    /// The annotations in the order in which they are found.
+    /// The annotations, in the order in which they would arise if the series were added in label order.
     var annotations: [Annotation] {
         let mixedKinds = Annotation(.mixedKindsInAggregation)
         guard let first = custom.map({ Self.first(exponential, $0) }) ?? exponential else {

@@ -5,7 +5,7 @@ internal import MetricsModel
 /// A slot holds the state of one group at one step. The inner loop runs over all steps of one element, so that it needs
 /// no branches. Each slot accumulates values in the order in which the elements are added.
 protocol GroupFold: Sendable {
-    /// The bytes of one slot.
+    /// The size of one slot in bytes.
     static var slotSize: Int { get }
 
     init()
@@ -21,7 +21,7 @@ protocol GroupFold: Sendable {
     /// Absent values change nothing.
     mutating func fold(_ values: UnsafeBufferPointer<Double>, at slot: Int)
 
-    /// Adds `count` slots of another fold, beginning at `otherSlot`.
+    /// Merges `count` slots of `other`, beginning at `otherSlot`, into the slots of this fold that begin at `slot`.
     mutating func merge(_ other: Self, from otherSlot: Int, count: Int, at slot: Int)
 
     /// The result of a slot; absent if it has no float.

@@ -13,7 +13,7 @@ struct GroupIndex: Sendable {
 
     var count: Int { ends.count }
 
-    /// The bytes of all keys.
+    /// The total size of all keys in bytes.
     var keySize: Int { bytes.count }
 
     func labels(_ group: Int) -> Labels { Labels(unchecked: Array(bytes[range(group)])) }

@@ -48,7 +48,7 @@ struct GroupedFold<Fold: GroupFold>: Sendable {
         }
     }
 
-    /// Adds all groups of a fold that has accumulated a different subset of the elements.
+    /// Merges the groups of `other`, which has accumulated different elements of the same aggregation, into this fold.
     mutating func merge(_ other: GroupedFold) {
         for otherGroup in 0..<other.groupCount {
             let group = other.index.withKey(otherGroup) { index.group($0) }

@@ -16,7 +16,7 @@ struct HistogramFold: Sendable {
         var count: Int32 = 0
         var sum: HistogramSum?
         var mean: HistogramMean?
-        /// Whether the slot has received histograms with exponential buckets and histograms with custom buckets.
+        /// Whether the slot has received both kinds of histograms: with exponential buckets and with custom buckets.
         var isMixed = false
 
         /// The approximate size in bytes, including the Kahan compensation of each bucket and the final result.

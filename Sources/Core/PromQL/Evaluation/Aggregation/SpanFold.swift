@@ -81,8 +81,8 @@ final class SpanFold<Fold: GroupFold>: Sendable {
 
     /// Empties a partial result and releases its charge against the budget, but keeps its memory for later spans.
     ///
-    /// - Parameter count: How many of its groups were moved to another partial result. These groups stay charged to the
-    ///   budget.
+    /// - Parameter count: The number of groups of `part` that were moved to another partial result. The slots of these
+    ///   groups stay charged to the budget.
     func drop(_ part: inout Part, keeping count: Int = 0) {
         let slotCount = (part.groupCount - count) * stepCount
         budget.release(

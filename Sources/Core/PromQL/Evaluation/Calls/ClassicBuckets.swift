@@ -18,9 +18,9 @@ struct ClassicBuckets {
 
     var isEmpty: Bool { buckets.isEmpty }
 
-    /// The quantile, for 0 ≤ q ≤ 1, by linear interpolation.
+    /// Estimates a quantile of the observations by linear interpolation within a bucket.
     ///
-    /// This changes the buckets. Call it only once for the same buckets.
+    /// The call sorts and merges the buckets and makes their counts monotonic. Call it only once for the same buckets.
     mutating func quantile(_ quantile: Double, _ fix: inout MonotonicityFix?) -> Double {
         if quantile.isNaN { return .nan }
         if quantile < 0 { return -.infinity }
@@ -57,7 +57,7 @@ struct ClassicBuckets {
         return true
     }
 
-    /// Raises each count that is lower than the previous one.
+    /// Raises each bucket's count to the count of the previous bucket if it is lower, and records the changes in `fix`.
     private mutating func makeMonotonic(_ fix: inout MonotonicityFix?) {
         var previous = buckets[0].count
         for index in buckets.indices.dropFirst() {

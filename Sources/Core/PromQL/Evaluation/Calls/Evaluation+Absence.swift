@@ -57,7 +57,7 @@ extension Call {
 
     /// The labels that a missing series would have according to the matchers.
     ///
-    /// An equality matcher sets a label. If there is another matcher for the same label, the label is omitted.
+    /// An equality matcher sets a label. The label is omitted if a later matcher tests the same label.
     private static func labels(impliedBy matchers: [LabelMatcher]) -> Labels {
         var builder = LabelsBuilder()
         var seen: Set<ByteString> = []

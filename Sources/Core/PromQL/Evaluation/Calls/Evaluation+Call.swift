@@ -49,7 +49,7 @@ extension Evaluation {
 
     // MARK: Vectors
 
-    /// A vector whose only element has no labels and the value of a scalar.
+    /// `vector(s)`: returns one element, which has the value of the scalar `s` and no labels.
     func vectorOfScalar(
         _ call: Call,
         _ grid: StepGrid
@@ -115,9 +115,9 @@ extension Evaluation {
         }
     }
 
-    /// The start timestamps of the samples.
+    /// Returns the start timestamps of the samples.
     ///
-    /// Only a selector has them, and only with the feature `use-start-timestamps`.
+    /// The result is empty unless the argument is a selector and the feature `use-start-timestamps` is enabled.
     func startTimestamp(
         _ call: Call,
         _ grid: StepGrid

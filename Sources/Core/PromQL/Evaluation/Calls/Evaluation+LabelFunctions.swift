@@ -46,12 +46,12 @@ extension Evaluation {
 
     /// Sets the label `destination` of each element.
     ///
-    /// If `value` returns nil, the element is unchanged. New labels stay charged to the query's memory until the query
-    /// ends, because nested calls can multiply their size.
+    /// If `value` returns nil, the element is unchanged. Nested calls can multiply the size of the labels, so the new
+    /// labels are charged to the query's memory. They stay charged until the query ends.
     ///
     /// - Parameters:
-    ///   - parts: Limits the size of a new label value. The value consists of at most `text` bytes of fixed text, and
-    ///     at most `labels` copies of label values of the element.
+    ///   - parts: An upper bound for the size of a new label value. The value consists of at most `text` bytes of fixed
+    ///     text, and at most `labels` copies of label values of the element.
     ///   - instructionCount: The number of instructions of the regular expression that is run on a label value.
     private func relabeled(
         _ columns: [SeriesColumn],
@@ -65,7 +65,8 @@ extension Evaluation {
         for index in columns.indices {
             let labels = columns[index].labels
             try stop.count(EvaluationControl.labelWeight + instructionCount * labels.key.count / 8)
-            // The new value is in memory twice: as a string and in the new labels.
+            // Reserve the most memory that the new labels can need. The new value counts twice, because it exists as a
+            // string and in the new labels.
             let most = labels.key.count + 2 * (parts.text + parts.labels * labels.key.count)
             try charge(most)
             defer { control.memory.release(most) }

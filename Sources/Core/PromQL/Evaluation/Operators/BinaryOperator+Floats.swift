@@ -33,9 +33,10 @@ extension BinaryOperator {
         }
     }
 
-    /// The value of an element after arithmetic or a comparison.
+    /// Returns the value of an element after arithmetic or a comparison.
     ///
-    /// A comparison without `bool` returns `kept` if it holds, and otherwise the marker for absent values.
+    /// A comparison without `bool` acts as a filter. It returns the value `kept` if the comparison is true, and
+    /// otherwise the marker for absent values.
     func element(_ left: Double, _ right: Double, returnsBool: Bool, kept: Double) -> Double {
         if isComparison, !returnsBool { return holds(left, right) ? kept : .absent }
         return apply(left, right)

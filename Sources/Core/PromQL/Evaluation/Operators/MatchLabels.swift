@@ -1,13 +1,15 @@
 internal import MetricsModel
 
-/// Makes the labels for the results of vector matching.
+/// Builds the labels for the results of vector matching.
 ///
-/// Names are looked up once for all results, and each result needs one allocation.
+/// The lists of label names are prepared once for all results, so building the labels of a result needs only one
+/// allocation.
 struct MatchLabels {
-    /// The labels that are kept from the "many" side.
+    /// Selects the labels that are kept from the "many" side; nil unless the matching is one-to-one.
     private let projection: LabelProjection?
     private let dropsReserved: Bool
-    /// Names of the labels from the "one" side, ascending, without duplicates.
+    /// The names of the labels that `group_left` or `group_right` copies from the "one" side, sorted and without
+    /// duplicates.
     private let included: [[UInt8]]
 
     /// - Parameter dropsReserved: Whether to remove the metric name, `__type__` and `__unit__`.
@@ -19,7 +21,7 @@ struct MatchLabels {
         included = matching.include.distinctByBytes().map { Array($0.utf8) }
     }
 
-    /// Whether two elements of the "many" side can get the same labels.
+    /// Whether two elements of the "many" side can produce results with the same labels.
     var canCollide: Bool { dropsReserved || !included.isEmpty }
 
     func labels(_ many: Labels, _ one: Labels) -> Labels {

@@ -2,7 +2,7 @@ internal import MetricsModel
 
 /// Checks that matches are unique.
 extension VectorMatcher {
-    /// Throws if two elements of the "one" side match at the same step.
+    /// Throws if two elements of the "one" side are in the same match group and have values at the same step.
     func checkOneSide(
         _ indexes: ArraySlice<Int>,
         _ group: MatchGroups.Group

@@ -13,9 +13,11 @@ struct VectorMatcher {
     let many: [SeriesColumn]
     let one: [SeriesColumn]
     let groups: MatchGroups
-    /// Called with an annotation about two operands, its step, and the labels of the "many" side.
+    /// Called when a pair of elements causes an annotation; receives the annotation, the step, and the labels of the
+    /// element on the "many" side.
     private let note: (Annotation, Int, Labels) -> Void
-    /// For each step, whether both sides have at least one element or a fill value.
+    /// For each step, whether both sides can supply a value: each side must have an element at that step, or a fill
+    /// value.
     let isActive: [Bool]
     let matchLabels: MatchLabels
     /// Whether the operator removes the metric name from its results.
@@ -63,8 +65,9 @@ struct VectorMatcher {
 
     /// Computes the results of one group.
     ///
-    /// - Parameter emit: Called with each result and the index of its element on the "many" side. If a fill value took
-    ///   the place of that element, the index is beyond the last element. Results with equal labels are not merged yet.
+    /// - Parameter emit: Called with each result and the index of the "many" element that produced it. If a fill value
+    ///   replaced that element, the index is `many.count` plus the index of the "one" element. Results with equal
+    ///   labels are not merged yet.
     mutating func match(
         _ group: MatchGroups.Group,
         _ emit: (SeriesColumn, _ position: Int) throws(EvaluationError) -> Void

@@ -52,7 +52,7 @@ public struct EvaluationControl: Sendable {
         )
     }
 
-    /// An evaluation that never has to stop.
+    /// A control that never stops the evaluation.
     public static var unbounded: EvaluationControl { EvaluationControl(stopReason: { nil }) }
 
     func check() throws(EvaluationError) {

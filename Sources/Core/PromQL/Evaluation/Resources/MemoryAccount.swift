@@ -50,9 +50,10 @@ public final class MemoryAccount: Sendable {
     /// The peak number of bytes that were held at the same time.
     public var peak: Int { highest.load(ordering: .relaxed) }
 
-    /// Counts bytes before they are allocated.
+    /// Adds bytes to this account and its parents; call it before allocating them.
     ///
-    /// - Throws: An error if they exceed a limit; they are then not counted.
+    /// - Throws: An error if the bytes would exceed the limit of this account or of a parent. Nothing is charged in
+    ///   that case.
     public func charge(_ bytes: Int) throws(MemoryLimitExceeded) {
         let total = held.wrappingAdd(bytes, ordering: .relaxed).newValue
         do throws(MemoryLimitExceeded) {
@@ -81,7 +82,7 @@ public struct MemoryLimitExceeded: Error, Hashable, Sendable, CustomStringConver
     public let name: String
     /// The maximum number of bytes that may be held at the same time.
     public let limit: Int
-    /// The bytes that would have been held.
+    /// The total number of bytes that the account would have held if the charge had succeeded.
     public let needed: Int
     /// Describes what the tenant's memory is used for; empty if the limit is that of one query.
     private let holdings: String

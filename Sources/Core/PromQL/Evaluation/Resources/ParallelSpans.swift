@@ -4,8 +4,9 @@ internal import Synchronization
 /// Divides the elements of a vector into ranges (spans), computes them on several threads, and merges the results in
 /// order.
 ///
-/// An element's span depends only on its ``SeriesSource/place(at:)``. So floats are always added in the same order, and
-/// rounding errors depend neither on the number of threads nor on elements that have no values.
+/// An element's span depends only on its ``SeriesSource/place(at:)``. The same floats are therefore always added in the
+/// same order. As a result, rounding errors depend neither on the number of threads nor on elements that have no
+/// values.
 struct ParallelSpans {
     private let spans: [Range<Int>]
 
@@ -13,7 +14,7 @@ struct ParallelSpans {
     /// to balance the threads.
     private static let bitCount = SeriesShards.bitCount
 
-    /// Spans of one element each.
+    /// Creates `count` spans of one element each.
     init(count: Int) { spans = (0..<count).map { $0..<$0 + 1 } }
 
     init(_ stream: any ElementStream) {
@@ -128,7 +129,7 @@ private final class MemoryPool: Sendable {
     }
 }
 
-/// Results of spans that wait to be merged.
+/// Merges the results of spans in order, and holds each result until all earlier spans have been merged.
 private final class SpanRun<Part: Sendable, Result: Sendable>: Sendable {
     private struct State {
         var result: Result

@@ -14,7 +14,7 @@ public struct QueryStatistics: Sendable, Hashable {
 
     /// The number of samples that selectors return to the evaluation.
     ///
-    /// A sample in several windows counts for each of them.
+    /// A sample that lies in several windows is counted once for each window.
     ///
     /// A histogram counts as several samples according to its size.
     public var totalQueryableSamples: Int

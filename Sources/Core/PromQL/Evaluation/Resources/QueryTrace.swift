@@ -11,7 +11,8 @@ public struct QueryTrace: Sendable {
         ///
         /// Streamed elements count even if they have no values.
         public var elementCount = 0
-        /// The number of samples read from selectors below this node, each counted once.
+        /// The number of samples that the selectors below this node have read; a sample in several windows counts only
+        /// once.
         public var samplesRead = 0
         /// The time spent in the node; zero if the evaluation has no clock.
         public var time = Duration.zero
@@ -65,7 +66,7 @@ public struct QueryTrace: Sendable {
         self.nodes = nodes
     }
 
-    /// Adds the work of an evaluation of some steps or series.
+    /// Adds the work of one part of a divided query; a part covers some of the query's steps or series.
     package mutating func add(nodes more: [SourceRange: NodeWork], fetches fetched: [FetchWork]) {
         execution.evaluationCount += 1
         nodes.merge(more) { sum, work in

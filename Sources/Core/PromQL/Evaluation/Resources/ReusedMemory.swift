@@ -1,6 +1,6 @@
 /// Charges an account for the peak size of a reused buffer.
 ///
-/// Only one thread may use it at a time. The bytes are released when this object is deallocated.
+/// Only one thread may use this object at a time. The bytes are released when the object is deallocated.
 final class ReusedMemory {
     private let account: MemoryAccount
     private var size = 0

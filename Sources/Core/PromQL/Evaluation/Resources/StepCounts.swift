@@ -14,11 +14,13 @@ struct StepCounts: Sendable {
 
     mutating func addProcessed(_ count: Int, at step: Int) { processed[step] += count }
 
-    /// Counts each sample of a series as read at the first step that can see it, or at the last step if no step can.
+    /// Counts each sample of a series as read at the first step whose window ends at or after the sample.
+    ///
+    /// Samples after the last window count for the last step.
     ///
     /// - Parameters:
     ///   - timestamps: The timestamps of the samples in milliseconds, ascending.
-    ///   - end: Returns the last time that a step can see; it must never decrease from step to step.
+    ///   - end: Returns the inclusive end of a step's window or lookback; it must never decrease from step to step.
     mutating func addRead(_ timestamps: [Int64], end: (Int) -> Int64) {
         var next = 0
         for step in read.indices.dropLast() {
@@ -46,7 +48,7 @@ struct StepCounts: Sendable {
 
     /// Adds the number of samples that a subquery has read to the count of the query's first step.
     ///
-    /// They all count there because the subquery's steps differ from the query's steps.
+    /// The samples cannot be assigned to individual steps, because the subquery's steps differ from the query's steps.
     mutating func addInnerRead(_ count: Int) {
         if !read.isEmpty { read[0] += count }
     }

@@ -1,7 +1,7 @@
 /// Records the work of each node during an evaluation.
 ///
-/// Only the thread that walks over the tree uses it. The work of other threads counts for the node that waits
-/// for them.
+/// Only the thread that walks over the syntax tree uses the recorder. Work done by other threads is attributed to the
+/// node that waits for those threads.
 final class WorkRecorder {
     /// The counters of an evaluation at one moment.
     private struct Counts {
@@ -13,7 +13,7 @@ final class WorkRecorder {
         let node: SourceRange
         /// The counters at the moment when the evaluation of the node began.
         let start: Counts
-        /// The work of the nodes below.
+        /// The total work of this node's child nodes, which is subtracted to get the node's own work.
         var inner = Counts()
     }
 

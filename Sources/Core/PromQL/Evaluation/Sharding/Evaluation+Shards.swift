@@ -34,8 +34,8 @@ extension Evaluation {
         }
     }
 
-    /// Computes and encodes the partial result of an aggregation for each span of elements, for the querier that merges
-    /// these results.
+    /// Computes the partial result of an aggregation for each span of elements, and encodes it for the querier that
+    /// merges the results of all shards.
     func writeSpans<Fold>(
         of node: Aggregation,
         _ stream: any ElementStream,

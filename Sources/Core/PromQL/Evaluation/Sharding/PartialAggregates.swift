@@ -13,10 +13,10 @@ package struct PartialAggregates: Sendable {
 
     package init() {}
 
-    /// Bytes in memory.
+    /// The total size of the encoded partial results in bytes.
     package var size: Int { spans.values.joined().reduce(0) { $0 + $1.bytes.count } }
 
-    /// Appends the partial results of the following shards.
+    /// Appends the partial results of `other`, whose shards must come after those already held.
     package mutating func append(_ other: PartialAggregates) {
         spans.merge(other.spans, uniquingKeysWith: +)
     }

@@ -7,9 +7,11 @@ internal import MetricsModel
 struct DeltaWindow {
     /// The timestamps of the whole series, in milliseconds.
     let timestamps: [Int64]
-    /// The start timestamps of the whole series; 0 if unknown, and empty if all are.
+    /// The start timestamps of the whole series.
+    ///
+    /// An unknown start timestamp is 0. The array is empty if all start timestamps are unknown.
     let starts: [Int64]
-    /// The samples in the window; not empty.
+    /// The indexes in `timestamps` of the samples in the window; never empty.
     let indexes: Range<Int>
     /// The exclusive start of the window, in milliseconds.
     let start: Int64
@@ -43,7 +45,9 @@ struct DeltaWindow {
             * (lastInterval?.seconds ?? .infinity)
     }
 
-    /// The start timestamp of the window's first sample; nil unless it is known and lies inside the window.
+    /// The time at which the sender started, which is the start timestamp of the window's first sample.
+    ///
+    /// It is nil if that start timestamp is unknown or lies outside the window.
     var birth: Int64? {
         seconds(of: indexes.lowerBound) != nil && starts[indexes.lowerBound] > start
             ? starts[indexes.lowerBound] : nil
@@ -92,8 +96,8 @@ struct DeltaWindow {
     /// The samples in the latest reporting interval, and the interval's length in seconds; nil if the interval cannot
     /// be determined.
     ///
-    /// The interval is that of the sender that wrote the window's last sample. It holds several samples if other
-    /// senders wrote to the same series in that time.
+    /// The interval is that of the sender that wrote the window's last sample. The interval contains several samples if
+    /// other senders wrote to the same series during it.
     var lastInterval: (indexes: Range<Int>, seconds: Double)? {
         let last = indexes.upperBound - 1
         func after(_ index: Int) -> (indexes: Range<Int>, seconds: Double) {

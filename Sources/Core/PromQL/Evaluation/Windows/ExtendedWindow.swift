@@ -17,9 +17,11 @@ struct Interpolation {
 struct ExtendedWindow {
     private let window: Window
     private let isSmoothed: Bool
-    /// The index of the last sample at or before the start; if there is none, of the first sample.
+    /// The index of the last sample at or before the window's start, or 0 if there is no such sample.
     private let first: Int
-    /// The index of the last sample; for a smoothed window, the first sample at or after the end, if there is one.
+    /// The index of the last sample that is used.
+    ///
+    /// A smoothed window uses samples up to the first one at or after its end, if there is such a sample.
     private let last: Int
 
     /// Makes an extended window from a window that also contains the samples around its edges.
@@ -82,7 +84,7 @@ struct ExtendedWindow {
         return right - left + correction
     }
 
-    /// The samples inside the window, and one more exactly at each edge.
+    /// Returns the timestamps and values of the samples inside the window, with an extra sample exactly at each edge.
     func contents() -> ([Int64], [Double]) {
         var timestamps = [window.start]
         var values = [left(isCounter: false)]

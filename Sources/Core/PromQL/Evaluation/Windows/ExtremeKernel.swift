@@ -1,7 +1,8 @@
 /// `min_over_time` and `max_over_time`.
 ///
-/// A queue holds the samples that can still become the minimum or maximum, with the current one in front. Each
-/// sample enters and leaves the queue once, so the cost of a step does not depend on the length of the window.
+/// A queue holds the samples that can still become the minimum or maximum. The minimum or maximum of the current window
+/// is at the front. Each sample enters and leaves the queue once, so the cost of a step does not depend on the length
+/// of the window.
 struct ExtremeKernel: WindowKernel {
     let isMaximum: Bool
     private var series: FloatSeries

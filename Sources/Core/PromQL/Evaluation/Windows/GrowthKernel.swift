@@ -1,8 +1,8 @@
 /// `rate`, `increase` and `delta` over windows of floats that are neither `anchored` nor `smoothed`.
 ///
-/// Resets are searched once for each series. The extrapolation factor depends only on where the samples lie in a
-/// window, so it is kept for the next step. With regular samples and steps it never changes, and a step costs one
-/// multiplication.
+/// The kernel finds the counter resets once for each series. The extrapolation factor depends only on where the samples
+/// lie in a window, so the next step reuses the factor if its samples lie at the same positions. If samples and steps
+/// are regular, the factor never changes and a step costs one multiplication.
 struct GrowthKernel: WindowKernel {
     /// Whether decreases are resets.
     let isCounter: Bool
@@ -46,7 +46,7 @@ struct WindowTimes: Sendable {
     private var count = -1
     private(set) var extrapolation = Extrapolation()
 
-    /// Updates the values for a window with at least two samples; times are in milliseconds.
+    /// Updates `extrapolation` for a window with at least two samples; times are in milliseconds.
     @inline(__always)
     mutating func update(
         first: Int64,
@@ -96,7 +96,7 @@ struct Extrapolation: Sendable {
     /// How many seconds to extrapolate before the first sample and after the last one.
     private var toStart = 0.0
     private var toEnd = 0.0
-    /// The number by which to divide: the length of the window in seconds, or 1.
+    /// The divisor of the result: the length of the window in seconds for `rate`, and 1 for `increase` and `delta`.
     private var divisor = 1.0
     /// The extrapolation factor, by which the growth from the first to the last sample is multiplied.
     private(set) var factor = 1.0
@@ -122,8 +122,8 @@ struct Extrapolation: Sendable {
         self.toEnd = toEnd
         divisor = isRate ? range : 1
         // If a window edge is at least 1.1 average sample intervals away from the nearest sample, extrapolation covers
-        // only half an interval on that side. Usually both edges are clearly nearer than that. This condition is then
-        // false, which saves the division in the exact checks below.
+        // only half an interval on that side. The exact test needs a division. This cheaper test, with a slightly lower
+        // threshold, skips the division in the usual case where both edges are near a sample.
         if max(toStart, toEnd) * Double(count - 1) >= sampled * 1.0999 {
             let average = sampled / Double(count - 1)
             let threshold = average * 1.1
@@ -135,14 +135,16 @@ struct Extrapolation: Sendable {
 
     /// Whether extrapolating a counter backwards from its first sample might reach 0.
     ///
-    /// Counters are never negative, so the extrapolation must stop at 0. Going backwards lowers the value by less than
-    /// twice `growth`, so 0 cannot be reached if `first` is at least twice `growth`.
+    /// Counters are never negative, so the extrapolation must stop at 0. It goes back at most 1.1 average sample
+    /// intervals, which lowers the value by less than twice `growth`. It therefore cannot reach 0 if `first` is at
+    /// least twice `growth`.
     @inline(__always)
     static func mayReachZero(_ growth: Double, from first: Double) -> Bool {
         growth > 0 && first >= 0 && first < 2 * growth
     }
 
-    /// The result of the function for a growth from the first to the last sample.
+    /// Extrapolates the growth between the first and the last sample to the window's edges, which gives the function's
+    /// result.
     @inline(__always)
     func extrapolated(_ growth: Double, from first: Double, isCounter: Bool) -> Double {
         if isCounter, Self.mayReachZero(growth, from: first) {

@@ -17,13 +17,13 @@ final class GrowthShape: Sendable {
         var factor = 1.0
     }
 
-    /// Milliseconds, ascending.
+    /// The timestamps for which the shape was computed, in milliseconds, ascending.
     let timestamps: [Int64]
-    /// The windows up to the last one that contains a sample.
+    /// One entry for each step, up to the last step whose window contains a sample.
     private let steps: [Step]
     /// For each window, the data to recompute the factor if extrapolation would take a counter below 0.
     private let extrapolations: [Extrapolation]
-    /// The number of samples in all windows; a sample in several windows counts for each.
+    /// The total number of samples in all windows; a sample is counted once for each window that contains it.
     let processed: Int
 
     /// The size in bytes of the precomputed data of one window.

@@ -11,7 +11,7 @@ final class GrowthShapes: Sendable {
         var shapes: [UInt64: GrowthShape] = [:]
         /// The same shapes by the hash of their encoded timestamps.
         var encoded: [UInt64: EncodedShape] = [:]
-        /// Hashes of timestamps that occurred once.
+        /// The hashes of the lists of timestamps that have occurred once but got no shape; see ``eagerCount``.
         var seen: Set<UInt64> = []
         /// Bytes that are charged for the shapes.
         var size = 0
@@ -22,7 +22,7 @@ final class GrowthShapes: Sendable {
         let shape: GrowthShape
         /// The source's encoded timestamps.
         let times: [UInt8]
-        /// The range of samples that lie in any window.
+        /// The indexes of the samples between the start of the first window and the end of the last window.
         let inside: Range<Int>
     }
 
@@ -36,7 +36,7 @@ final class GrowthShapes: Sendable {
     ///
     /// Beyond it, no more shapes are cached, and series without a shape are computed individually.
     private static let maximumSize = 16 << 20
-    /// The number of cached shapes up to which a shape is built for every new list of timestamps.
+    /// The number of shapes that are built eagerly, that is, the first time that their timestamps occur.
     ///
     /// Once the cache has this many shapes, a shape is built only for timestamps that have occurred before.
     private static let eagerCount = 128
@@ -44,7 +44,7 @@ final class GrowthShapes: Sendable {
     private static let maximumSeen = 4096
     /// The minimum number of steps; with fewer, a shape saves too little time to justify its memory.
     private static let fewestSteps = 8
-    /// The greatest number of steps for which a single shape fits into ``maximumSize``.
+    /// The maximum number of steps, chosen so that the data of all windows of one shape fits into ``maximumSize``.
     private static let mostSteps = maximumSize / 64
 
     /// Nil if shapes are not possible or not useful for the function and its windows.
@@ -160,7 +160,7 @@ final class GrowthShapes: Sendable {
 
     // MARK: Timestamps
 
-    /// The range of samples that lie in any window.
+    /// Returns the indexes of the samples between the start of the first window and the end of the last window.
     private func inside(_ timestamps: [Int64]) -> Range<Int> {
         let start = windows.end(0).saturatingSubtract(windows.range)
         let end = windows.end(windows.grid.count - 1)

@@ -1,6 +1,6 @@
 internal import MetricsModel
 
-/// Moves windows over a series with histograms, or with start timestamps that influence the result.
+/// Computes a range function for a series that has histograms, or whose start timestamps influence the result.
 ///
 /// For each step there are two windows with the same times: one of floats and one of histograms.
 struct MixedWindows {
@@ -167,9 +167,10 @@ struct MixedWindows {
         }
         let values = samples.values
         let times = samples.histograms.timestamps
-        // Returns the amount to add to `count` for the histogram at `index`, which directly follows a float. That pair
-        // always counts as 1. However, `count` already includes the comparison of this histogram with the previous
-        // histogram. The two are not neighbours, so that result is subtracted.
+        // Returns the amount to add to `count` for the histogram at `index`, which directly follows a float. The float
+        // and the histogram always count as 1. However, `count` already includes the comparison of this histogram with
+        // the previous histogram. The float lies between these two histograms, so the result of that comparison is
+        // subtracted.
         func countBehindFloat(_ index: Int) -> Int {
             guard index > histogram.lowerBound else { return 1 }
             let pair = index - 1..<index + 1

@@ -82,7 +82,7 @@ enum OverTimeFunctions {
         return Quantile.value(quantile, of: &values)
     }
 
-    /// The median of the distances from the median; NaN if any value is.
+    /// The median absolute deviation from the median; NaN if any value is NaN.
     static func medianDeviation(_ window: Window) -> Double {
         guard !window.values.contains(where: \.isNaN) else { return .nan }
         var values = Array(window.values)

@@ -2,8 +2,10 @@
 ///
 /// Samples are inserted and removed by binary search. An insertion or removal shifts the other samples, which is cheap
 /// because they are contiguous in memory. For windows of up to a few tens of thousands of samples, this is faster than
-/// sorting each window. If a window shares few samples with the previous window, or is the only window of an instant
-/// query, its quantile is selected without sorting.
+/// sorting each window.
+///
+/// If a window shares few samples with the previous window, or is the only window of an instant query, the kernel finds
+/// the quantile by quickselect instead of sorting.
 struct QuantileKernel: WindowKernel {
     /// The quantile at each step.
     let quantiles: [Double]
@@ -56,9 +58,9 @@ struct QuantileKernel: WindowKernel {
         values.remove(at: position(where: { !Quantile.precedes($0, value) }))
     }
 
-    /// The first index whose value satisfies a predicate.
+    /// Returns the first index whose value satisfies a predicate.
     ///
-    /// The predicate must be false before it and true from there on.
+    /// The predicate must be false for all earlier values and true for all later values.
     private func position(where predicate: (Double) -> Bool) -> Int {
         var low = 0
         var high = values.count

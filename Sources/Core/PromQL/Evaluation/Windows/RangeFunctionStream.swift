@@ -24,7 +24,7 @@ final class RangeFunctionStream: ElementStream {
     private let shapes: GrowthShapes?
     /// The windows outside of which floats have no effect; nil if every float may matter.
     private let windows: SampleWindows?
-    /// The information that the function needs from summaries; nil if the source has none.
+    /// The information that the function needs from summaries; nil if the source has no summaries.
     private let summaryFact: SummaryFact?
     private let mayHaveNonCounters: Bool
     private let mayHaveDeltas: Bool
@@ -127,7 +127,8 @@ final class RangeFunctionStream: ElementStream {
         memory.countSteps(in: input.windows)
     }
 
-    /// Counts the samples in the windows of a series of floats, and adds annotations.
+    /// Finishes a series of floats: adds `processed` to the query statistics, checks the function's parameters, and
+    /// adds annotations.
     private func finish(
         _ index: Int,
         _ processed: Int,

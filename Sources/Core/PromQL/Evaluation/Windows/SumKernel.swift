@@ -5,12 +5,14 @@ internal import MetricsModel
 /// If all values are integers whose sums are exact, the kernel keeps a running sum and subtracts the samples that leave
 /// the window.
 ///
-/// For other values, short windows are added up again for each step, in order of time. A longer window is split in two.
-/// Each window contains exactly one time that is a multiple of the window length, and that time is the split point. The
+/// For other values, a window with few samples is added up again at each step, in order of time. A window with more
+/// samples is split in two. The split point is the only time in the window that is a multiple of the window length. The
 /// sum before the split point is precomputed for each possible first sample, and the sum after it is kept as a running
-/// sum. So the cost of a step does not depend on the length of the window, and the result at a step does not depend on
-/// the steps before. Rounding errors are compensated, so the split changes the result only in rare cases, such as
-/// large values that cancel each other.
+/// sum.
+///
+/// With this split, the cost of a step does not depend on the length of the window. The split point depends only on the
+/// window itself, so the result does not depend on earlier steps. Rounding errors are compensated, so the split changes
+/// the result only in rare cases, such as large values that cancel each other.
 struct SumKernel: WindowKernel {
     let isAverage: Bool
     private var series: FloatSeries
@@ -71,7 +73,7 @@ struct SumKernel: WindowKernel {
 
     /// Whether the values are integers that are small enough for all their sums to be exact.
     ///
-    /// Without branches, so that the compiler can check several values at a time.
+    /// The loop has no branches, so that the compiler can vectorise it.
     private static func hasExactSums(_ values: UnsafeBufferPointer<Double>) -> Bool {
         let limit = min(0x1p51, 0x1p53 / Double(max(values.count, 1))).bitPattern
         // Adding and then subtracting this constant rounds a number of much smaller magnitude to an integer.

@@ -43,7 +43,7 @@ extension WindowRunner {
     }
 }
 
-/// Adds up the omitted samples of a window that moves forward.
+/// Counts the omitted samples in a window, and their changes or resets, as the window moves forward.
 struct OmittedCursor {
     private(set) var count = 0
     private(set) var pairCount = 0

@@ -2,7 +2,7 @@ internal import MetricsModel
 
 /// The floats of one series that a range function gets at one step.
 struct Window {
-    /// Milliseconds, ascending.
+    /// The timestamps of the samples in milliseconds, ascending.
     let timestamps: UnsafeBufferPointer<Int64>
     let values: UnsafeBufferPointer<Double>
     /// The index of the window's first sample in the series.
@@ -24,7 +24,7 @@ struct Window {
 
 /// The floats of one series, without staleness markers.
 struct FloatSeries {
-    /// Milliseconds, ascending.
+    /// The timestamps of the samples in milliseconds, ascending.
     let timestamps: UnsafeBufferPointer<Int64>
     let values: UnsafeBufferPointer<Double>
 
@@ -53,7 +53,7 @@ struct WindowGrid: Sendable {
     /// The lookback delta: how many milliseconds anchored and smoothed windows extend beyond plain windows.
     let lookback: Int64
 
-    /// The last time of a step's window.
+    /// The inclusive end of a step's window, in milliseconds.
     func end(_ step: Int) -> Int64 { shift.reference(at: grid.time(step)) }
 
     /// The time range of the samples that a window needs; `after` is exclusive and `through` is inclusive.
@@ -67,7 +67,8 @@ struct WindowGrid: Sendable {
 }
 
 extension WindowGrid {
-    /// The windows, for reads that skip the floats between them; nil if no floats can be skipped.
+    /// The windows as ``SampleWindows``, which let a read skip the floats between windows; nil if no floats can be
+    /// skipped.
     var withGaps: SampleWindows? {
         let first = end(0)
         // Check that the window advances with each step; with `@`, all steps have the same window.

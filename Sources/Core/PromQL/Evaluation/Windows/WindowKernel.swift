@@ -19,10 +19,9 @@ struct FunctionKernel: WindowKernel {
     func value(_ window: Window) -> Double { function(window) }
 }
 
-/// Moves the windows of a kernel over series.
+/// Runs a kernel over the windows of a series.
 ///
-/// The closures are created where the type of the kernel is known, so that the compiler can specialise the
-/// loop.
+/// The closures are created where the type of the kernel is known, so that the compiler can specialise the loop.
 final class WindowRunner {
     /// Computes the function at all steps into `memory.column`.
     ///
@@ -55,9 +54,9 @@ private final class KernelBox<Kernel> {
 }
 
 extension FloatSeries {
-    /// Moves the windows over the series from step to step.
+    /// Moves the window over the series, and calls the kernel at each step whose window has samples.
     ///
-    /// Besides the kernel, a step takes 2 to 6 ns and a sample about 1 ns.
+    /// Not counting the kernel's own work, a step takes 2 to 6 ns and a sample about 1 ns.
     fileprivate func slide<Kernel: WindowKernel>(
         _ state: inout Kernel,
         over windows: WindowGrid,
@@ -81,8 +80,9 @@ extension FloatSeries {
             let end = windows.end(step)
             let start = end.saturatingSubtract(windows.range)
             let bounds = windows.bounds(from: start, to: end)
-            // A window usually has as many samples as the previous window, so that count is tried first. If the two
-            // windows do not overlap, the search starts at the end of the previous one.
+            // If this window does not overlap the previous one, the search for its first sample starts at the end of
+            // the previous window. The search for its last sample then first tries the previous window's sample count,
+            // because windows usually have equal counts.
             let expected = upper - lower
             if expected > 0, times[upper - 1] <= bounds.after { lower = upper }
             while lower < times.count, times[lower] <= bounds.after { lower += 1 }
