@@ -2,9 +2,9 @@
 enum StartTimestamp {
     /// Whether the counter was reset after the previous sample.
     ///
-    /// A start timestamp that equals the time of the previous sample indicates a reset only if the previous sample has
-    /// a known start timestamp. Otherwise it only says that the true start of the counter is unknown. An unchanged
-    /// start timestamp is never a reset, even if it is later than the previous sample.
+    /// If `start` equals the time of the previous sample, it indicates a reset only if the previous sample has a known
+    /// start timestamp. If the previous sample has none, this value of `start` only says that the true start of the
+    /// counter is unknown. An unchanged start timestamp is never a reset, even if it is later than the previous sample.
     static func isReset(
         start: Int64,
         at time: Int64,

@@ -2,7 +2,8 @@
 enum DurationValue {
     /// Converts a literal duration to milliseconds by rounding to nanoseconds and then truncating.
     ///
-    /// A value that does not fit 64-bit nanoseconds, such as NaN, becomes the smallest duration.
+    /// If the value is NaN or its number of nanoseconds does not fit into an `Int64`, the result is the most negative
+    /// duration, `Int64.min / 1_000_000`.
     static func milliseconds(_ seconds: Double) -> Int64 {
         guard let nanoseconds = Int64(exactly: (seconds * 1e9).rounded(.toNearestOrAwayFromZero))
         else { return Int64.min / 1_000_000 }

@@ -1,7 +1,7 @@
 extension ExpressionParser {
-    /// Parses a duration in brackets: an arithmetic expression.
+    /// Parses the duration in the brackets of a range or subquery, which may be an arithmetic expression.
     ///
-    /// A literal must be greater than 0.
+    /// If the whole duration is a single literal, it must be greater than 0.
     mutating func parsePositiveDuration() throws(ParseError) -> DurationExpression {
         let duration = try parseDuration(above: 0).expression
         switch duration {
@@ -73,7 +73,7 @@ extension ExpressionParser {
         return left
     }
 
-    /// The next token as an operator for durations, if its precedence is higher than a level.
+    /// The next token, if it is an operator for durations with a precedence above `level`; otherwise nil.
     private mutating func peekOperator(above level: Int) throws(ParseError) -> BinaryOperator? {
         guard case .binaryOperator(let symbol) = try peek().kind,
             DurationOperation.Operator(symbol) != nil, symbol.precedence > level
@@ -260,7 +260,8 @@ extension ExpressionParser {
 }
 
 extension DurationOperation.Operator {
-    /// The operator for durations; nil if there is none with this symbol.
+    /// Creates the operator for durations that corresponds to `symbol`; fails if durations do not support that
+    /// operator.
     fileprivate init?(_ symbol: BinaryOperator) {
         switch symbol {
         case .add: self = .add

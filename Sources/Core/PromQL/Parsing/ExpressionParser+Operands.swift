@@ -100,9 +100,9 @@ extension ExpressionParser {
         return arguments
     }
 
-    /// Reads a comma if there is one.
+    /// Reads the comma after an argument, and returns whether there was one.
     ///
-    /// Another argument must follow it.
+    /// - Throws: An error if no further argument follows the comma.
     private mutating func acceptArgumentComma() throws(ParseError) -> Bool {
         guard let comma = try accept(.comma) else { return false }
         guard try peek().kind.startsExpression else {

@@ -10,7 +10,7 @@ extension ExpressionParser {
         return left
     }
 
-    /// The next token as an operator, if its precedence is higher than a level.
+    /// The next token, if it is a binary operator with a precedence above `level`; otherwise nil.
     private mutating func peekOperator(above level: Int) throws(ParseError) -> BinaryOperator? {
         guard case .binaryOperator(let operation) = try peek().kind, operation.precedence > level
         else { return nil }

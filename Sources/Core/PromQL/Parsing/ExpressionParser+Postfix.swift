@@ -8,7 +8,7 @@ extension ExpressionParser {
         return operand
     }
 
-    /// Parses one range or modifier if there is one.
+    /// Parses the next range or modifier and applies it to `operand`; returns false if neither follows.
     private mutating func parseModifier(of operand: inout Node) throws(ParseError) -> Bool {
         switch try peek().kind {
         case .keyword(.offset): try parseOffset(of: &operand.expression)

@@ -20,7 +20,8 @@ struct ExpressionParser {
     var programSize = 0
     /// The control of the query's evaluation, or nil if there is none.
     ///
-    /// Its memory account is charged for the tree and its regular expressions. The control can also stop the parser.
+    /// The parser charges the syntax tree and the query's regular expressions to the control's memory account. The
+    /// control can also stop the parser.
     let control: EvaluationControl?
     /// The reason why `control` has stopped the parser.
     ///

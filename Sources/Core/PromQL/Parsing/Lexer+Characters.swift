@@ -8,7 +8,7 @@ extension Lexer {
         UInt8(ascii: "0") <= byte && byte <= UInt8(ascii: "9")
     }
 
-    /// ASCII letters and the underscore.
+    /// Whether the byte is an ASCII letter or the underscore.
     static func isLetter(_ byte: UInt8) -> Bool {
         let lower = byte | 0x20
         return (UInt8(ascii: "a") <= lower && lower <= UInt8(ascii: "z"))

@@ -147,7 +147,7 @@ struct Lexer {
         return try numberOrDuration()
     }
 
-    /// Symbols with the same meaning inside and outside of brackets; nil for all other bytes.
+    /// Returns the token for a symbol that has the same meaning inside and outside of brackets; nil for any other byte.
     private mutating func commonSymbol(_ byte: UInt8) throws(ParseError) -> Token? {
         switch byte {
         case UInt8(ascii: ","): return token(.comma)

@@ -38,8 +38,8 @@ public enum Parser {
 
     /// Parses and checks the query of a request.
     ///
-    /// - Parameter control: Provides the memory account that is charged for the tree and its regular expressions, and
-    ///   can stop the parser.
+    /// - Parameter control: Can stop the parser. The syntax tree and the query's regular expressions are charged to its
+    ///   memory account.
     /// - Throws: ``ParseError``, or ``EvaluationError`` if `control` has stopped the parser.
     package static func parse(
         _ text: String,

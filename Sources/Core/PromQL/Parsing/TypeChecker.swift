@@ -11,7 +11,7 @@ struct TypeChecker {
     let inapplicableMatchings: [SourceRange: VectorMatching]
 
     func check(_ expression: Expression) throws(ParseError) {
-        // Each kind of node has its own function, which keeps the stack small.
+        // Each kind of node has its own function, which keeps the stack frames of this recursion small.
         switch expression {
         case .number, .string: return
         case .vectorSelector, .matrixSelector: try checkSelector(expression)

@@ -4,7 +4,7 @@
 /// that folding does not change the positions in annotations.
 struct ConstantFolding {
     func fold(_ expression: Expression) -> Expression {
-        // Each kind of node has its own function, which keeps the stack small.
+        // Each kind of node has its own function, which keeps the stack frames of this recursion small.
         switch expression {
         case .number, .string, .vectorSelector, .matrixSelector: expression
         case .subquery: foldSubquery(expression)

@@ -1,7 +1,8 @@
-/// Marks the selectors that a single-step query only counts, so that a source may return counts instead of series.
+/// Marks the selectors whose series a single-step query only counts, so that a source may return counts instead of
+/// series.
 ///
-/// Only counts are pushed down: in other aggregations, the order of the elements can change the last digit of the
-/// result or the sign of a zero.
+/// Only `count` and `group` are pushed down to the source. In other aggregations, the order of the elements can change
+/// the last digit of the result or the sign of a zero.
 struct CountPushdown {
     private(set) var selectors: [PlannedSelector]
     private let selectorIndex: [SourceRange: Int]

@@ -11,7 +11,7 @@ struct DurationResolver {
 
     /// - Throws: ``EvaluationError/invalidQuery(message:)`` if a duration has no value or an invalid one.
     func resolve(_ expression: Expression) throws(EvaluationError) -> Expression {
-        // Each kind of node has its own function, which keeps the stack small.
+        // Each kind of node has its own function, which keeps the stack frames of this recursion small.
         switch expression {
         case .number, .string: expression
         case .vectorSelector, .matrixSelector: try resolveSelector(expression)

@@ -8,7 +8,8 @@ public struct EvaluationFeatures: OptionSet, Sendable, Hashable {
 
     /// Metric names are removed at the end of a query instead of immediately (`promql-delayed-name-removal`).
     public static let delayedNameRemoval = EvaluationFeatures(rawValue: 1 << 0)
-    /// The label `__type__` instead of the name tells whether a metric is a counter (`type-and-unit-labels`).
+    /// The label `__type__`, rather than the metric name, determines whether a metric is a counter
+    /// (`type-and-unit-labels`).
     public static let typeAndUnitLabels = EvaluationFeatures(rawValue: 1 << 1)
     /// Start timestamps are used to find resets of counters (`use-start-timestamps`).
     public static let startTimestamps = EvaluationFeatures(rawValue: 1 << 2)

@@ -7,7 +7,7 @@ extension Expression {
             || contains { [.start, .end].contains($0.timing.shift?.at) }
     }
 
-    /// Whether a step of a range query may have another result than an instant query at the same time.
+    /// Whether the result at a step of a range query may differ from that of an instant query at the same time.
     ///
     /// Valid only before durations are resolved.
     package var differsFromInstantQuery: Bool { dependsOnQueryRange || uses([.step], .step) }

@@ -12,8 +12,9 @@ public struct FetchEstimate: Sendable, Hashable {
     public var storedSize: Int
     /// The number of series with samples in the memory of ingesters.
     public var recentSeriesCount: Int
-    /// The number of samples in the memory of ingesters, estimated from how often the same series were sampled
-    /// in blocks; nil if there are no such blocks.
+    /// The number of samples in the memory of ingesters, estimated from the average sample interval in the blocks.
+    ///
+    /// It is nil if the blocks have no samples for this fetch, or if the estimate is implausibly large.
     public var recentSampleCount: Int?
 
     public init(

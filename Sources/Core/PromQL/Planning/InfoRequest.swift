@@ -38,7 +38,7 @@ struct InfoRequest {
     /// The matchers with which info series are fetched.
     ///
     /// These matchers test only the metric name, because `info` also needs the info series that lack the requested
-    /// labels. If none of `nameMatchers` uses `=` or `=~`, a matcher is added that requires the suffix `_info`.
+    /// labels. If none of `nameMatchers` uses `=` or `=~`, an extra matcher requires the metric name to end in `_info`.
     var fetchedMatchers: [LabelMatcher] {
         guard !nameMatchers.contains(where: Self.isPositive),
             let suffix = try? LabelMatcher(
@@ -50,7 +50,7 @@ struct InfoRequest {
         return nameMatchers + [suffix]
     }
 
-    /// The labels to copy; nil means all of them.
+    /// The labels to copy from the info series to the elements; nil means all labels.
     var includedLabels: LabelNameSet? {
         dataMatchers.isEmpty ? nil : LabelNameSet(dataMatchers.map(\.name))
     }

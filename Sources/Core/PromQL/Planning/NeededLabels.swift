@@ -1,6 +1,6 @@
 internal import MetricsModel
 
-/// The labels of an operand's elements that influence the result of the operators above it.
+/// The labels that an operand's elements must keep because the enclosing operators depend on them.
 public enum NeededLabels: Sendable, Hashable {
     case all
     /// Only these labels, sorted.
@@ -31,7 +31,7 @@ public enum NeededLabels: Sendable, Hashable {
         switch (node.operation, matching.cardinality) {
         case (.or, _): return (.all, .all)
         case (.and, _), (.unless, _): return (compared.union(above), compared)
-        // The labels that `group_left` copies come from the "one" side.
+        // The "one" side also needs the labels that `group_left` or `group_right` copies from it.
         case (_, .manyToOne): return (compared.union(above), matching.isOn ? one : .all)
         case (_, .oneToMany): return (matching.isOn ? one : .all, compared.union(above))
         default:

@@ -4,9 +4,9 @@ public import MetricsModel
 ///
 /// There are no nodes for parentheses, nor for signs that change nothing.
 public struct PlanNode: Sendable {
-    /// The canonical text of the part.
+    /// The canonical text of this part of the query.
     ///
-    /// A long text is cut and ends with `…`.
+    /// A long text is truncated and ends with `…`.
     public let text: String
     /// The node's position in the query, which is different for each node.
     public let sourceRange: SourceRange
@@ -14,7 +14,7 @@ public struct PlanNode: Sendable {
     public let method: Method
     /// Whether the result is the same at all steps, so that one evaluation is enough.
     public let isStepInvariant: Bool
-    /// The labels of its elements that the nodes above need.
+    /// The labels that the parent and the other ancestors of this node need from its elements.
     public let neededLabels: NeededLabels
     /// The times at which the node is evaluated; nil if it is never evaluated.
     public let grid: Grid?

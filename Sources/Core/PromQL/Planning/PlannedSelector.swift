@@ -8,7 +8,7 @@ public struct PlannedSelector: Sendable, Hashable {
     public internal(set) var range: TimeRange
     /// The grouping labels if the query only counts the series at a single time; otherwise nil.
     ///
-    /// The selector's source may then be ``CountedGroups``.
+    /// If it is set, the fetch may return ``CountedGroups`` in place of the series.
     public internal(set) var countedBy: [String]?
     /// The conditions under which summaries may replace the samples; nil if all samples are needed.
     ///

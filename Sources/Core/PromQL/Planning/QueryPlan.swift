@@ -16,14 +16,14 @@ public struct QueryPlan: Sendable {
     public private(set) var selectors: [PlannedSelector] = []
     /// For each selector in the expression, its index in ``selectors``.
     private(set) var selectorIndex: [SourceRange: Int] = [:]
-    /// For each call of `info`, the index of its info series in ``selectors``.
+    /// For each call of `info`, the index in ``selectors`` of the fetch that reads the call's info series.
     private(set) var infoIndex: [SourceRange: Int] = [:]
     /// Whether this is a range query that can be split by time with ``part(_:)`` without changing its results.
     package let isDivisible: Bool
 
     /// The selectors from whose histograms the query needs only the count and the sum.
     let countedSelectors: Set<SourceRange>
-    /// See ``TotalSelectors``.
+    /// The selectors whose samples the query treats as running totals; see ``TotalSelectors``.
     let totalSelectors: Set<SourceRange>
 
     /// - Throws: ``EvaluationError/invalidQuery(message:)`` if a duration is invalid, or if the result of a range query
@@ -52,10 +52,10 @@ public struct QueryPlan: Sendable {
         try planSelectors()
     }
 
-    /// The plan for some of the steps; only the time ranges of the selectors are worked out again.
+    /// Returns the plan for a part of the steps; only what the selectors fetch is planned again.
     ///
-    /// - Parameter steps: The times of the first and the last step, in milliseconds. The plan has to be
-    ///   ``isDivisible``.
+    /// - Parameter steps: The times of the first and the last step, in milliseconds.
+    /// - Precondition: ``isDivisible`` is true.
     package func part(_ steps: ClosedRange<Int64>) throws(EvaluationError) -> QueryPlan {
         precondition(isDivisible, "a part of \(text) means something else")
         var part = self
@@ -67,8 +67,9 @@ public struct QueryPlan: Sendable {
 
     /// Whether the steps that this plan shares with `other` have the same results in both plans.
     ///
-    /// - Parameter other: The same query for another time range. The results may differ if the query uses `start()`,
-    ///   `end()` or `range()`.
+    /// The results may differ if the query uses `start()`, `end()` or `range()`.
+    ///
+    /// - Parameter other: The plan of the same query for another time range.
     public func hasSameSteps(as other: QueryPlan) -> Bool {
         let dependsOnRange = expression.contains { part in
             guard case .call(let call) = part else { return false }

@@ -139,9 +139,10 @@ struct SelectorPlanner {
             ? nil : SummaryUse(edges: all.compactMap(\.self), needs: needs)
     }
 
-    /// Adds a selector, or extends the range of an equal one.
+    /// Adds a selector and returns its index in ``selectors``.
     ///
-    /// Returns its index.
+    /// If a selector with the same matchers is already planned, this function extends the time range of that selector
+    /// instead.
     private mutating func add(
         _ matchers: [LabelMatcher],
         _ range: TimeRange,

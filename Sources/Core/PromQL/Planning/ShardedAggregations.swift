@@ -1,14 +1,15 @@
 internal import MetricsModel
 
-/// Finds the aggregations that can be computed for each shard of series on its own, and then merged.
+/// Finds the aggregations that can be computed separately for each shard of series and then merged.
 ///
-/// An aggregation qualifies if each element of its operand comes from one series of a single selector, and no other
-/// part of the query uses that selector.
+/// An aggregation qualifies if each element of its operand comes from one series of a single selector. In addition,
+/// only sharded aggregations may use that selector.
 package struct ShardedAggregations: Sendable {
     /// The only selector that a sharded aggregation reads.
     struct Operand {
         let index: Int
-        /// Whether the elements lose their metric names, so that elements of different metrics could get equal labels.
+        /// Whether the elements may lose their metric names before they are aggregated, in which case elements of
+        /// different metrics could get equal labels.
         var isRenamed = false
     }
 

@@ -6,7 +6,7 @@ struct StepGrid: Hashable {
     let start: Int64
     /// The end of the time range, at or after the last step.
     let end: Int64
-    /// Milliseconds between steps; 0 if there is only one.
+    /// The time between steps in milliseconds; 0 if there is only one step.
     let step: Int64
     let count: Int
 

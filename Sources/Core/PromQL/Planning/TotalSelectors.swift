@@ -5,7 +5,9 @@ internal import MetricsModel
 /// If such a selector reads a series of deltas, the results are misleading: steady growth appears flat.
 struct TotalSelectors {
     private(set) var positions: Set<SourceRange> = []
-    /// The selectors whose sample values reach the query's result; a recording rule would store them as running totals.
+    /// The selectors whose sample values reach the query's result.
+    ///
+    /// A recording rule would store these values as running totals.
     private(set) var passedOn: [SourceRange] = []
 
     /// A selector whose values are passed on to the expression above.

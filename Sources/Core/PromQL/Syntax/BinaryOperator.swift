@@ -21,7 +21,8 @@ public enum BinaryOperator: String, CaseIterable, Sendable, Hashable {
     case or
     case unless
 
-    /// `== != < <= > >=`: they filter elements or, with `bool`, return 0 and 1.
+    /// Whether the operator is `==`, `!=`, `<`, `<=`, `>` or `>=`, which filter elements or, with `bool`, return 0 or
+    /// 1.
     public var isComparison: Bool {
         switch self {
         case .equal, .notEqual, .less, .lessOrEqual, .greater, .greaterOrEqual: true
@@ -29,7 +30,7 @@ public enum BinaryOperator: String, CaseIterable, Sendable, Hashable {
         }
     }
 
-    /// `and or unless`: they select elements only by their labels.
+    /// Whether the operator is `and`, `or` or `unless`, which select elements only by their labels.
     public var isSetOperator: Bool {
         switch self {
         case .and, .or, .unless: true

@@ -1,4 +1,4 @@
-/// An expression that is evaluated at many times.
+/// An expression that is evaluated at each of its own steps within a window.
 ///
 /// Its results form a range vector.
 public struct Subquery: Sendable {

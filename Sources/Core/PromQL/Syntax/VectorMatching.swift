@@ -35,7 +35,7 @@ public struct VectorMatching: Sendable {
 
     /// How many elements of each side can match.
     ///
-    /// Raw values are those of `/parse_query`.
+    /// Raw values are the names in responses of `/parse_query`.
     public enum Cardinality: String, Sendable, Hashable {
         case oneToOne = "one-to-one"
         /// `group_left`.

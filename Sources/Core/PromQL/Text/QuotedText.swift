@@ -115,7 +115,7 @@ package enum QuotedText {
             .map { String($0) }.joined(separator: "\\ufffd")
     }
 
-    /// Letters, marks, numbers, punctuation, symbols and the ASCII space.
+    /// Whether the character is a letter, mark, number, punctuation character, symbol or the ASCII space.
     private static func isPrintable(_ scalar: Unicode.Scalar) -> Bool {
         if scalar.isASCII { return (0x20..<0x7F).contains(scalar.value) }
         switch scalar.properties.generalCategory {

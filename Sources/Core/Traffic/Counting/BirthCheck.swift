@@ -77,8 +77,8 @@ struct BirthCheck {
 
     /// Finds the targets and series that seemed new in `counts` but may have samples before the lookback.
     ///
-    /// - Returns: `targets` holds the times at which the targets found are scraped again. `series` holds the series
-    ///   found, keyed by their labels. `isComplete` is false if the search for older or removed samples failed.
+    /// - Returns: In `targets`, the times at which scraping of these targets resumed. In `series`, these series, keyed
+    ///   by their labels. `isComplete` is false if the search for older or removed samples failed.
     private func returns(
         in counts: TrafficCounts
     ) async throws -> (targets: Set<Int64>, series: [Labels: NewSeries.Return], isComplete: Bool) {

@@ -15,9 +15,10 @@ struct Births {
         var interval: Int64?
         var series: [Lifetime] = []
         var hiddenResets: HiddenResets?
-        /// The highest sum of first values that still counts as new events, for series that appear at the same time.
+        /// The highest sum of first values that still counts as new events.
         ///
-        /// The limit applies to series that appear while the target is already being scraped.
+        /// The sum is taken over the series that appear at the same time. The limit applies only if the target was
+        /// already being scraped at that time.
         var highestBirth = 0.0
         var end = Int64.min
         /// The timestamps at which series of the target begin with a first value that counts as new events.
@@ -30,11 +31,10 @@ struct Births {
     /// After a longer gap, the target counts as new only if other targets were scraped during the gap. This constant
     /// limits how far back samples must be read, and how many hours of a ``Recording`` a late sample can change.
     static let longestGap = Slots.day
-    /// The number of events by which the first values of series may exceed their expected value and still count as new
-    /// events.
+    /// How far the first values of series may exceed their expected value, in events, and still count as new events.
     ///
-    /// The expected value is estimated from the rate at which the series grow afterwards. `young` applies to a new pod,
-    /// `watched` to a pod that was already being scraped, and `job` to a short job.
+    /// The expected value is estimated from the rate at which the series grow afterwards. `young` applies to a new
+    /// target, `watched` to a target that was already being scraped, and `job` to a short-lived job.
     private static let burst = (young: 10.0, watched: 10_000.0, job: 100_000.0)
     /// A target that is scraped for longer than this many milliseconds is not a short job.
     private static let jobTime = 10 * Slots.minute
@@ -89,11 +89,10 @@ struct Births {
         }
     }
 
-    /// Finds the long gaps in a series in which its counter was reset well before the next scrape, and returns the end
-    /// time of each gap.
+    /// Returns the end times of the long gaps in which the counter was reset well before the next scrape.
     ///
-    /// During such a gap the target was evidently running without being scraped, and its events before the reset are
-    /// lost.
+    /// The first value after such a gap is too high for a process that has just started. The target must therefore have
+    /// been running without being scraped, and the events between the start of the gap and the reset are lost.
     func unscrapedRestarts(of life: Lifetime, on target: Labels) -> [Int64] {
         life.interruptions.filter {
             $0.isLong && $0.isReset
@@ -158,7 +157,8 @@ struct Births {
         let (start, interval) = (
             target.series.lazy.map(\.start).min() ?? 0, target.interval ?? Slots.minute
         )
-        // Each HA replica of a Prometheus scrapes the target for the first time within one scrape interval.
+        // Take all series that begin within the first scrape interval, because each HA replica of a Prometheus makes
+        // its first scrape of the target at a different time in that interval.
         let first = target.series.filter { $0.start - start <= interval * 9 / 10 }
         let isJob = target.end - start <= Self.jobTime && isWatched(at: target.end + 3 * interval)
         let burst = isWatched(at: start) ? isJob ? Self.burst.job : Self.burst.young : 0
@@ -173,8 +173,9 @@ struct Births {
 
     /// Returns the times at which series with new events appear on a target that was already being scraped.
     ///
-    /// An old counter can also appear on such a target, if a relabelling rule stops dropping it. Its first value far
-    /// exceeds the events of one scrape interval, so the time of its appearance is excluded.
+    /// An old counter can also appear on such a target, if a relabelling rule stops dropping the counter. The first
+    /// value of an old counter far exceeds the events of one scrape interval, so the result omits the time at which
+    /// that counter appears.
     private func laterScrapes(of target: Target) -> [Int64] {
         Dictionary(grouping: target.series, by: \.start).filter {
             target.watched.contains($0) && $1.map(\.firstValue).sum <= target.highestBirth

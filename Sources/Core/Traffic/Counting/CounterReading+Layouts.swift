@@ -5,7 +5,9 @@ internal import PromQL
 ///
 /// A native histogram can lower its resolution without a counter reset.
 extension CounterReading {
-    /// Whether the buckets of two samples can be subtracted one by one; true unless both are native histograms.
+    /// Whether two samples have the same bucket layout, so that their buckets can be subtracted one by one.
+    ///
+    /// The result is always true if either sample is a float.
     @inline(__always)
     func haveSameLayout(_ left: Point, _ right: Point) -> Bool {
         guard left.histogram >= 0, right.histogram >= 0 else { return true }

@@ -38,7 +38,8 @@ struct CounterReading {
     private(set) var hasSkippedValues = false
     private var columns = SampleColumns()
     private var omitted: [OmittedSamples] = []
-    /// For each replica, whether ``extendOmittedRuns(replicaCount:)`` is inside a run of its omitted samples.
+    /// For each replica, whether ``extendOmittedRuns(replicaCount:)`` is currently at a time at which a block summary
+    /// omitted that replica's samples.
     private var isInOmittedRun: [Bool] = []
     private let memory: MemoryAccount
 
@@ -149,7 +150,8 @@ struct CounterReading {
         return count > 0 ? shortest : nil
     }
 
-    /// Marks the points that lie among the samples that a block summary omitted from another HA replica.
+    /// Sets `followsOmitted` on each point that lies in a time span in which a block summary omitted the samples of
+    /// another HA replica.
     ///
     /// Otherwise the omitted samples would be mistaken for a gap in the merged series.
     private mutating func extendOmittedRuns(replicaCount: Int) {

@@ -53,7 +53,7 @@ struct CountingTimes: Sendable {
 
     var hasRemovals: Bool { removals.concern(samples.start...samples.end) }
 
-    /// The milliseconds by which one series of a scrape may be behind the others without a warning.
+    /// How many milliseconds one series of a scrape may lag behind the other series before the count gets a warning.
     static func usualDelay(interval: Int64) -> Int64 { max(2 * interval, Slots.minute) }
 
     /// Whether a scrape is so recent that some of its series may not have arrived yet.

@@ -2,7 +2,7 @@ internal import MetricsModel
 
 /// The times for which there are samples, in milliseconds.
 struct Coverage: Sendable {
-    /// Ascending, and without overlap.
+    /// The covered time spans, in ascending order and without overlap.
     private(set) var spans: [ClosedRange<Int64>] = []
 
     init() {}
@@ -11,10 +11,10 @@ struct Coverage: Sendable {
         for span in spans.sorted(by: { $0.lowerBound < $1.lowerBound }) { add(span) }
     }
 
-    /// Creates a coverage of the ``Recording/interval`` before each of the `times` that lie in `range`.
+    /// Creates a coverage from the end times of recording intervals, ignoring the times outside `range`.
     ///
-    /// The whole span between two consecutive times is covered if they are at most ``CounterReading/longestPause``
-    /// apart. The times must be ascending.
+    /// Each time covers the ``Recording/interval`` that precedes it. The whole span between two consecutive times is
+    /// also covered if they are at most ``CounterReading/longestPause`` apart. The times must be ascending.
     init(intervalEnds times: [Int64], in range: TimeRange = .all) {
         var run: ClosedRange<Int64>?
         for time in times where range.contains(time) {

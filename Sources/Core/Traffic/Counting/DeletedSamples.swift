@@ -3,8 +3,8 @@ package import PromQL
 
 /// The samples that one deletion request has removed.
 ///
-/// The selectors are stored as text and compiled one at a time, because a tenant can have any number of processed
-/// requests.
+/// A tenant can have any number of processed requests. To bound memory, their selectors are stored as text and compiled
+/// one at a time.
 package struct DeletedSamples: Sendable {
     let range: TimeRange
     /// The selectors of the request, as text; empty if all series were deleted.

@@ -17,7 +17,10 @@ struct Growth {
         var point: Point
     }
 
-    /// The highest value that a counter can plausibly reach again within one scrape after a reset.
+    /// The value that a counter must exceed before a decrease for a quick return to its old value to count as
+    /// suspicious.
+    ///
+    /// A counter with a lower value can plausibly reach that value again within one scrape after a real reset.
     private static let lowestPeak = 20.0
 
     let form: StoredMetric.Form
@@ -42,12 +45,15 @@ struct Growth {
     var shares: (cells: Slots, values: [Double])?
     /// The time in milliseconds after which samples are ignored.
     var end = Int64.max
-    /// The time of the target's last scrape before the series' first sample; nil if it is one ``interval`` earlier.
-    var previousScrape: Int64?
-    /// The timestamps of the samples whose increase is not counted in full, because the target was not scraped before
-    /// them.
+    /// The time of the target's last scrape before the series' first sample.
     ///
-    /// The first samples of a tenant are not listed, because nobody expects counts from before them.
+    /// If it is nil, that scrape is assumed to be one ``interval`` before the first sample.
+    var previousScrape: Int64?
+    /// The timestamps of the samples whose increase is not counted in full, because the target was not being scraped
+    /// before those samples.
+    ///
+    /// The first samples of a tenant are not listed, because nobody expects counts for the time before the tenant's
+    /// data begins.
     private(set) var omissions: [Int64] = []
     /// The timestamp of the first sample after each run of deleted samples.
     ///

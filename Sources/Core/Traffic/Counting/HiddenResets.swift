@@ -15,7 +15,7 @@ struct HiddenResets {
     private let scraped: Coverage
     /// The ascending times of successful scrapes; empty if they are unknown.
     private let scrapes: [Int64]
-    /// The times at which a counter fell while no other counter continued.
+    /// The time spans in which the target evidently restarted, because a counter fell and no other counter continued.
     private let restarts: Coverage
     /// The interruptions that are assumed to be failed scrapes, because a counter evidently kept its value across them.
     private let failedScrapes: Coverage

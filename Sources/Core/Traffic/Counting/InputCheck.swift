@@ -10,7 +10,7 @@ struct InputCheck {
     private var calledByUnknown: Set<Labels> = []
     private var doublingLabel: String?
 
-    /// The name prefixes of labels that describe a request itself, rather than how it was scraped.
+    /// The name prefixes of labels that describe the request itself, rather than the scrape that collected the series.
     private static let requestLabels = [
         "connection_", "destination_", "grpc_", "request_", "response_", "source_",
     ]

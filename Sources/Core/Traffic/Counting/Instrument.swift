@@ -3,7 +3,9 @@ internal import PromQL
 
 /// One counter or histogram of one process, with the series of all its buckets and HA replicas.
 struct Instrument: Sendable {
-    /// The series of one classic bucket; a counter or a native histogram has a single part with an infinite bound.
+    /// The series of one bucket of a classic histogram.
+    ///
+    /// A counter or a native histogram has a single part, whose bound is infinite.
     struct Part: Sendable {
         let bound: Double
         /// The index in `source` of each HA replica's series.

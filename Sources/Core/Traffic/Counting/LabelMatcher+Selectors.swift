@@ -8,7 +8,7 @@ extension LabelMatcher {
         LabelMatcher(name: Labels.metricName, equals: name)
     }
 
-    /// The regular expression that matches exactly one text.
+    /// Returns a regular expression that matches `text` and nothing else.
     static func literalPattern(_ text: String) -> String {
         let special = #"\.+*?()|[]{}^$"#.utf8
         return String(
@@ -29,7 +29,7 @@ extension LabelMatcher {
         }
     }
 
-    /// One selector that matches all given series, and few others.
+    /// Returns one selector that matches all given series, and as few other series as is practical.
     static func selector(including series: [Labels]) throws -> [LabelMatcher] {
         try (series.min()?.pairs ?? []).compactMap { label in
             let values = series.map { $0.first(of: label.name) }.distinctByBytes()

@@ -26,7 +26,10 @@ struct Lifetime {
     /// The span from the first to the last sample of each run without a long gap; never empty.
     private(set) var runs: [ClosedRange<Int64>] = []
     private(set) var interruptions: [Interruption] = []
-    /// The gaps between two samples in which other samples were deleted; a gap may also lie before the first sample.
+    /// The gaps between two remaining samples from which samples were deleted.
+    ///
+    /// If the deleted samples came before the first remaining sample, the gap runs from the end of the deleted span to
+    /// that sample.
     private(set) var deletedGaps: [ClosedRange<Int64>] = []
     /// The spans between two samples in which a scrape is missing; empty until ``findPauses(in:_:)`` is called.
     private(set) var pauses = Coverage()

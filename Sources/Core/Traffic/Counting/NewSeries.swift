@@ -106,8 +106,8 @@ struct NewSeries: Sendable {
         for (labels, start) in starts {
             let last = lastSamples[labels]
             guard let end = unreadEnds?[labels], end > last?.time ?? .min else { continue }
-            // If the series only continues after removed samples, do not count its first value. That value includes the
-            // events that happened during the removed samples; see `Growth.afterDeletions`.
+            // If the series is not new but continues after removed samples, do not count its first value. That value
+            // includes the events from the time whose samples were removed; see `Growth.afterDeletions`.
             let continues =
                 last != nil || (1...CounterReading.longestPause).contains(start.time - end)
             let cause = last == nil ? TrafficCounts.partlyExpired : DeletedSamples.warning

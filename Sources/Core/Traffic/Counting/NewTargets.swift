@@ -40,9 +40,10 @@ struct NewTargets: Sendable {
         .isEmpty
     }
 
-    /// Returns the times at which targets that seemed new have really reappeared after a gap.
+    /// Returns the times at which targets that seemed new have in fact reappeared after a gap.
     ///
-    /// A target is included if it has samples in the 32 days before `time`, and its process has not just restarted.
+    /// A target counts as having reappeared if it has samples in the 32 days before `time`, and its process has not
+    /// just restarted.
     func returns(
         of sources: [[LabelMatcher]],
         before time: Int64,
@@ -58,8 +59,8 @@ struct NewTargets: Sendable {
 
     /// Returns the members of `targets` that have samples of `sources` in `span`.
     ///
-    /// If more than ``maximumLookups`` targets would have to be looked up one by one, all of those are returned
-    /// unchecked.
+    /// If more than ``maximumLookups`` targets would have to be looked up one by one, no such lookup is made, and all
+    /// of these targets are returned.
     private static func known(
         _ targets: Set<Labels>,
         _ sources: [[LabelMatcher]],

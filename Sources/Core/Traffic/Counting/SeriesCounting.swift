@@ -217,7 +217,7 @@ struct SeriesCounting {
         }
     }
 
-    /// Counts a classic histogram up to the last scrape that all its buckets have.
+    /// Counts a classic histogram up to the last scrape for which all its buckets have a sample.
     ///
     /// The buckets of one scrape arrive in different write requests, so the newest scrape may be incomplete.
     private mutating func countBuckets(
@@ -242,8 +242,8 @@ struct SeriesCounting {
                 guard let first = reading.points.first?.time, let last = reading.points.last?.time
                 else { continue }
                 if gaps.isLongerThanTotal(first...last) { noteMissingBuckets(of: entry) }
-                // Skip a bucket that has no samples at some times. At those times, its requests would be counted in the
-                // next higher bucket.
+                // Skip a bucket whose series is missing for a part of the time. Otherwise its requests would count in
+                // this bucket at some times, and in the next higher bucket at other times.
                 guard !gaps.isShorterThanTotal(first...last), !gaps.hasEnded(reading),
                     try !gaps.hasGap(reading)
                 else {

@@ -17,7 +17,7 @@ struct SeriesSurvey {
 
         var form: StoredMetric.Form { instrument.isOfDeltas ? .delta : metric.form }
 
-        /// Whether the events may have been retried.
+        /// Whether the events are failures, and so may have been retried.
         ///
         /// Client errors count as failures here, because responses such as 429 are retried too.
         var isFailure: Bool { report.flow.outcome != .success }

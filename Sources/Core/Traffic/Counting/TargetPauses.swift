@@ -1,8 +1,9 @@
 internal import MetricsModel
 
-/// The short times in which no series of a target has samples, although the target is scraped before and after them.
+/// The short pauses in the scraping of targets.
 ///
-/// A pause is at most ``CounterReading/longestPause`` long. Its events count at the first scrape after it.
+/// In a pause, no series of a target has samples, although the target is scraped before and afterwards. A pause is at
+/// most ``CounterReading/longestPause`` long. The events of a pause count at the first scrape that follows.
 struct TargetPauses {
     static let warning: ByteString =
         "Some pods were not scraped for several minutes. Their requests of that time count at their next scrape, so they appear late and may lie outside the range."

@@ -11,8 +11,8 @@ struct TrafficCounter: Sendable {
     static let shortRange = 6 * Slots.hour
     /// The length of an alert's window, and the short lookback for a second attempt if counting such a window fails.
     ///
-    /// Both are in milliseconds. Ingesters hold at least ten minutes of samples, so with this lookback alerts keep
-    /// working while the store is unavailable.
+    /// Both are in milliseconds. The window and this lookback together are shorter than the ten minutes of samples that
+    /// ingesters always hold. Alerts therefore keep working while the store is unavailable.
     private static let alert = (window: 5 * Slots.minute, lookback: 3 * Slots.minute)
 
     /// Rejects a range if its timestamps could overflow, or if it is so long that counting would be slow even without

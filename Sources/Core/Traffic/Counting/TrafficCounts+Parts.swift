@@ -2,7 +2,7 @@ internal import MetricsModel
 internal import PromQL
 
 extension TrafficCounts {
-    /// If a part of the range needs less memory than this many bytes, the next part covers more days.
+    /// The memory in bytes below which a part of the range counts as small, so that the next part covers more days.
     private static let smallPartSize = 24 << 20
 
     /// Counts a span in parts of a few days, so that the samples of only one part are in memory at a time.

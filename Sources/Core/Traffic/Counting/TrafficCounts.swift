@@ -31,8 +31,8 @@ struct TrafficCounts: Sendable {
     var needsAllSamples = false
     /// The times at which the counting of a series had to start or stop, but for which only a block summary was read.
     ///
-    /// A summary omits the samples around such a time, so the count is wrong. ``BirthCheck`` then counts again with
-    /// those samples.
+    /// The summary omits the samples around such a time, so the count is wrong. ``BirthCheck`` then reads the omitted
+    /// samples and counts again.
     var missedCutoffs: Set<Int64> = []
     var newTargets = NewTargets()
     var newSeries = NewSeries()

@@ -6,7 +6,9 @@ struct TrafficSelection: Sendable {
     let measure: Measure
     /// Matchers for the labels of a ``Flow``.
     var matchers: [LabelMatcher] = []
-    /// Matchers for the labels of stored series; they only avoid reading series that would not be counted.
+    /// Matchers for the labels of stored series.
+    ///
+    /// These matchers are only an optimisation: they avoid reading series that would not be counted anyway.
     var seriesMatchers: [LabelMatcher] = []
 
     /// Selectors without a metric name that together match each relevant stored series exactly once.

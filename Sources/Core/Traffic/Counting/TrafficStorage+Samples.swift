@@ -27,9 +27,9 @@ extension TrafficStorage {
         return found
     }
 
-    /// Returns a time by which all series with samples in `span` have reappeared in `later`.
+    /// Returns a time by which every series that has samples in `span` has had another sample in `later`.
     ///
-    /// Series that never reappear are ignored.
+    /// Series without any sample in `later` are ignored.
     func latestReturn(
         of selectors: [[LabelMatcher]],
         from span: ClosedRange<Int64>,

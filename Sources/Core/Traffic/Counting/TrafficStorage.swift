@@ -20,7 +20,9 @@ package protocol TrafficStorage: Sendable {
     /// Returns the deletions and retention cutoffs that may have removed samples of `selectors` in `range`.
     func removals(of selectors: [[LabelMatcher]], in range: TimeRange) async throws -> Removals
 
-    /// For each selector, the blocks that contain its metric, with the block's number of samples of that metric.
+    /// Returns one entry for each selector and each block that contains the selector's metric.
+    ///
+    /// An entry holds the block's time range and the number of samples of that metric in the block.
     func blocks(
         with selectors: [[LabelMatcher]],
         in range: TimeRange

@@ -28,8 +28,9 @@ struct UnreadHistory {
         )
         var ends = lookups.compactMapValues { older.contains($0) ? lookbackStart : nil }
         for (end, series) in try await seriesByLastRemoval(starts, lookups: lookups) {
-            // Look for samples of the targets until an hour after the deletion, expiry or loss, because that event may
-            // have removed all their earlier samples.
+            // Check whether the targets had already been scraped by the time of the deletion, expiry or loss. That
+            // event may have removed all their earlier samples, so samples in the hour after the event count as
+            // evidence too.
             let targets = try await targets(of: series, in: Self.history(until: end + Slots.hour))
             for labels in series where targets.contains(labels.keeping(Instrument.targetLabels)) {
                 ends[labels] = max(end, lookbackStart)
@@ -63,9 +64,11 @@ struct UnreadHistory {
                 let ((labels, start), deletedTimes) = entry
                 let deleted = deletedTimes.spans.filter { $0.lowerBound < start.time }
                     .map { min($0.upperBound, last) }
-                // Ignore a retention cutoff if the series appears long after the cutoff and has a low first value. That
-                // is typical of a new counter of failures. The cutoff may be up to a minute later than the series'
-                // first sample, because it advances with the clock and may have moved since that sample was read.
+                // Ignore a retention cutoff if the series appears long after the cutoff and has a low first value,
+                // which is typical of a new counter of failures.
+                //
+                // Accept a cutoff that is up to a minute later than the series' first sample. The cutoff advances with
+                // the clock, and may have moved since that sample was read.
                 let expired = cutoffs.filter {
                     lookups[labels] != nil && !start.hasNewTarget && $0 <= start.time + Slots.minute
                         && (start.isBurst || start.time - $0 <= CounterReading.longestPause)

@@ -4,8 +4,7 @@ internal import MetricsModel
 struct Flow: Sendable {
     enum Outcome: String {
         case success
-        /// A request that the client got wrong, such as one answered with 4xx; it counts as a success, not as a
-        /// failure.
+        /// An invalid request from the client, such as one answered with 4xx; it counts as a success, not as a failure.
         case clientError = "client_error"
         case failure
     }

@@ -1,4 +1,6 @@
-/// What is counted; the raw value is the name of its metric after `engram:`.
+/// The quantity that is counted.
+///
+/// The raw value is the part of the measure's metric name that follows `engram:`.
 package enum Measure: String, CaseIterable, Sendable {
     /// The requests as their callers saw them: a retried request counts once, with its final result.
     case requests

@@ -1,6 +1,9 @@
 internal import MetricsModel
 
-/// The names of OpenTelemetry's metrics and labels depend on how they were translated, so each spelling is tried.
+/// Handles the metrics of OpenTelemetry.
+///
+/// The names of these metrics and their labels depend on how they were translated to Prometheus names, so each spelling
+/// is tried.
 extension MetricKind {
     /// The prefix before `calls` or `calls_total` in the name of a span counter; nil for other names.
     static func spanPrefix(of name: String) -> String? {

@@ -20,7 +20,8 @@ struct StoredMetric: Sendable {
     var operation = ""
     /// Whether the metric counts only failures.
     ///
-    /// The metric of all requests then reports these failures as successes, so they must be subtracted from its count.
+    /// The accompanying metric of all requests includes these failures, but reports every request as a success. The
+    /// failures must therefore be subtracted from the successes.
     var isFailedPart = false
 
     /// Returns the native histogram `name`, and the classic `_bucket`, `_sum` or `_count` metric for the measure.
@@ -33,7 +34,7 @@ struct StoredMetric: Sendable {
     }
 }
 
-/// What one stored series says about a flow.
+/// The flow that one stored series counts, and the information needed to compare the series with other reporters.
 struct SeriesReport: Sendable {
     var flow: Flow
     /// The labels that identify the caller and callee.

@@ -12,8 +12,8 @@ struct DivisionGuardRemoval {
     /// Whether the current subexpression must drop idle series, because their NaN would spoil an aggregation or
     /// comparison.
     ///
-    /// If false, an idle series yields NaN. Neither a NaN result nor a dropped series is counted. The difference is
-    /// that an enclosing default value replaces a dropped series, but does not replace a NaN.
+    /// If this is false, an idle series yields NaN instead. Neither a NaN result nor a dropped series is counted. The
+    /// two differ only under an enclosing default value, which replaces a dropped series but not a NaN.
     private var dropsIdleSeries = false
 
     func apply(to expression: Expression) throws -> Expression {
@@ -61,7 +61,8 @@ struct DivisionGuardRemoval {
         !operand.withoutDivisionGuard.bare.description.hasSameBytes(as: operand.bare.description)
     }
 
-    /// Returns `total` without its `> 0` filters, so that it has no result only if its series are missing.
+    /// Returns `total` without its `> 0` filters, so that an idle series yields 0 and only a missing series has no
+    /// result.
     private static func keepingZeros(_ total: Expression) -> Expression {
         guard case .aggregation(let node) = total.bare, node.operation == .sum else {
             return total.bare

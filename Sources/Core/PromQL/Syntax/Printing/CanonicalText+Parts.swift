@@ -39,9 +39,9 @@ extension CanonicalText {
         switch shift.offset {
         case 0: return ""
         case Int64.min / 1_000_000:
-            // `offset NaN` becomes `Int64.min` nanoseconds. Other negative offsets are negated before they are printed
-            // after the minus sign. This offset is not, because negating `Int64.min` in 64 bits gives the same negative
-            // value.
+            // This value comes from `offset NaN` and stands for `Int64.min` nanoseconds. Prometheus negates a negative
+            // offset in 64-bit nanoseconds before printing it, which leaves this value negative. To give the same text,
+            // this case does not negate the offset and so prints two minus signs.
             return " offset -" + DurationText.text(milliseconds: shift.offset)
         case ..<0: return " offset -" + DurationText.text(milliseconds: -shift.offset)
         default: return " offset " + DurationText.text(milliseconds: shift.offset)

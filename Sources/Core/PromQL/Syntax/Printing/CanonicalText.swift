@@ -16,7 +16,7 @@ struct CanonicalText {
 
     mutating func append(_ expression: Expression) {
         guard !isTooLong else { return }
-        // Each kind of node has its own function, which keeps the stack small.
+        // Each kind of node has its own function, which keeps the stack frames of this recursion small.
         switch expression {
         case .number, .string: appendLiteral(expression)
         case .vectorSelector, .matrixSelector: appendSelector(expression)

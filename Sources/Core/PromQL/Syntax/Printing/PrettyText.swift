@@ -5,7 +5,7 @@ enum PrettyText {
 
     /// - Parameter level: The indentation of the first line.
     static func text(_ expression: Expression, level: Int = 0) -> String {
-        // Each kind of node has its own function, which keeps the stack small.
+        // Each kind of node has its own function, which keeps the stack frames of this recursion small.
         switch expression {
         case .number, .string, .vectorSelector, .matrixSelector:
             indentation(level) + expression.description

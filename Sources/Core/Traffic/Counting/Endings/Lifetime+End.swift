@@ -27,11 +27,12 @@ extension Lifetime {
         return max(isNew ? start : .min, lastChange) > span.upperBound - Self.shortestExpiry
     }
 
-    /// Returns `span` with its start moved from the time of one scrape to shortly before the next scrape.
+    /// Returns the part of `span` in which scrapes are missing, given that `span` starts at the last scrape before the
+    /// gap.
     ///
-    /// The result is the time span that gets a warning about missing samples. It must not reach back into the hour
-    /// before the missing samples. That hour is not recorded again when the samples arrive, so a warning in that hour
-    /// would never be removed.
+    /// The result starts shortly before the first missing scrape, and gets a warning about missing samples. It must not
+    /// reach back into the hour before the missing samples. That hour is not recorded again when the samples arrive, so
+    /// a warning in that hour would never be removed.
     func scrapes(in span: ClosedRange<Int64>) -> ClosedRange<Int64> {
         min(span.lowerBound + (interval ?? 0) * 9 / 10, span.upperBound - 1)...span.upperBound
     }

@@ -5,7 +5,8 @@ internal import PromQL
 ///
 /// Each look-up takes logarithmic time.
 struct SiblingSeries {
-    /// How long the group continues: the latest sample and the latest event of the series that run without a restart.
+    /// The times of the latest sample and the latest event among the series of the group that continue without a
+    /// restart.
     struct Reach {
         let lastSample: Int64
         /// The latest time at which any of these series may have an event.
@@ -17,7 +18,8 @@ struct SiblingSeries {
     private let failedScrapes: Coverage
     /// The times at which a series begins or restarts, ascending.
     ///
-    /// Each entry has the latest ``Reach`` among all runs of samples that begin at or before its time.
+    /// A run lasts from such a time until the series ends or restarts again. The `reach` of an entry is the latest
+    /// ``Reach`` among all runs that begin at or before the entry's `time`.
     private var starts: [(time: Int64, reach: Reach)] = []
 
     /// - Parameter series: The lifetime of each series in the group, with the time (`end`) after which its samples are

@@ -7,7 +7,9 @@ internal import PromQL
 /// This happens if some remote write shards of a sender are behind. The events of such a counter are missing until its
 /// shard catches up.
 struct StalledSeries {
-    /// The targets whose counters have all stopped without a staleness marker; only `up` shows whether they still run.
+    /// The targets whose counters have all stopped without a staleness marker.
+    ///
+    /// Only the `up` metric shows whether such a target is still running.
     private(set) var silentTargets: Set<Labels> = []
     private let births: Births
     private let times: CountingTimes
@@ -21,8 +23,10 @@ struct StalledSeries {
         (self.births, self.times, self.memory) = (births, times, memory)
     }
 
-    /// The part of the counted time range for which a counter lacks samples; nil if no samples are missing, or if
-    /// something such as a restart explains why they end.
+    /// Returns the part of the counted time range for which a counter lacks samples.
+    ///
+    /// The result is nil if no samples are missing, or if something such as a restart explains why the counter's
+    /// samples end.
     mutating func missingTimes(of life: Lifetime, on target: Labels) throws -> ClosedRange<Int64>? {
         let (end, interval) = (life.span.upperBound, births.interval(of: target))
         let usual =

@@ -124,7 +124,8 @@ struct EdgeActivity {
         return own > 1.02 * most.sum + lead + 10
     }
 
-    /// Whether counting only the fraction `share` of this reporter's events in `cell` would lose some of its failures.
+    /// Whether counting only the fraction `share` of this reporter's events in `cell` would lose some of the reporter's
+    /// failures.
     ///
     /// Failures that the `earlier` reporters have counted are not considered lost.
     func ignoresFailures(in cell: Int, beyond earlier: EdgeActivity, share: Double) -> Bool {

@@ -1,9 +1,9 @@
 internal import MetricsModel
 
-/// The failures that a less preferred reporter saw while no preferred reporter was scraped.
+/// The failures that a less preferred reporter saw in the gaps in which no preferred reporter was scraped.
 ///
 /// The comparison in ``EdgeActivity`` assumes that extra failures are attempts that were retried, and ignores them.
-/// Failures in these gaps are counted anyway, because no preferred reporter shows that they were retried.
+/// Failures in the gaps are counted anyway, because no preferred reporter shows that they were retried.
 struct GapFailures {
     /// The bytes of memory charged for each of the ``parts``.
     static let bytesPerPart = 96
@@ -14,11 +14,11 @@ struct GapFailures {
     private let gaps: [ClosedRange<Int64>]
     /// The core of each gap: the part that is more than one scrape interval away from both ends of the gap.
     ///
-    /// A pod makes requests shortly before its first scrape and shortly after its last one. The retried failures of a
-    /// healthy job can therefore lie near the ends of a gap, but not in its core. The failures in a gap are counted
-    /// only if its core has failures.
+    /// The failures in a gap are counted only if its core has failures. The reason is that a pod, such as that of a
+    /// healthy job, also makes requests shortly before its first scrape and shortly after its last one. Failed attempts
+    /// that this pod retried can therefore lie near the ends of a gap, but not in the core.
     private let cores: [ClosedRange<Int64>]
-    /// The ends of all gaps and cores.
+    /// The start and end times of all gaps and cores.
     private let gapEnds: Slots
     /// For each gap, the failures that the preferred reporters report themselves when they are scraped again.
     private let reported: [Double]
@@ -30,11 +30,14 @@ struct GapFailures {
     /// ``TrafficCounts/missedCutoffs``.
     private(set) var missedCutoffs: Set<Int64> = []
 
-    /// Finds the gaps of the `earlier` reporters in which `shares` would ignore failures of the `later` reporter.
+    /// Finds the gaps in the samples of the `earlier` reporters in which failures of the `later` reporter would go
+    /// uncounted.
     ///
     /// The result is nil if there is no such gap.
     ///
-    /// - Parameter reach: The longest scrape interval of the edge's reporters, in milliseconds.
+    /// - Parameters:
+    ///   - shares: For each cell, the fraction of the events of `later` that is counted.
+    ///   - reach: The longest scrape interval of the edge's reporters, in milliseconds.
     init?(
         of later: EdgeActivity,
         beyond earlier: EdgeActivity,

@@ -29,7 +29,8 @@ struct ReporterComparison {
     ///
     /// - Parameters:
     ///   - followed: The edges on which later reporters report the same events.
-    ///   - reach: The longest scrape interval of the reporters of all these edges, in milliseconds.
+    ///   - reach: The longest scrape interval of the reporters of `edge` and of the edges in `followed`, in
+    ///     milliseconds.
     /// - Returns: The series with their ``Growth/shares``, or an empty array if none of their events count.
     mutating func add(
         _ members: [Member],
@@ -91,7 +92,9 @@ struct ReporterComparison {
         return activity
     }
 
-    /// Returns the fraction of `activity` that counts in each cell, and notes `flow` if an excess remains uncounted.
+    /// Returns the fraction of `activity` that counts in each cell.
+    ///
+    /// If `activity` has extra events that remain uncounted, `flow` is added to ``undercounted``.
     private mutating func shares(
         of activity: EdgeActivity,
         _ flow: Flow,

@@ -13,7 +13,7 @@ struct BucketPairing {
     private(set) var doubts: [ByteString: Coverage] = [:]
     /// Whether a bucket and its total have samples at different times.
     private(set) var hasChanges = false
-    /// Whether some bucket belongs to another metric than the indicator's total.
+    /// Whether any bucket belongs to a different metric from the indicator's total.
     ///
     /// Such a bucket is not paired here; see ``CounterPairing``.
     private(set) var hasSeparateTotal = false
@@ -56,7 +56,8 @@ struct BucketPairing {
         var (entries, excluded, leftOut) = ([Entry](), [Entry](), [ClosedRange<Int64>]())
         for total in totals {
             try check()
-            // The name of a native histogram can end in `_count` too.
+            // Look for buckets under the total's own name first, because the name of a native histogram can end in
+            // `_count` too.
             let own = total.instrument.labels
             let labels = unpaired[own] != nil ? own : own.replacingSuffix("_count", with: "_bucket")
             var measured = Coverage()
@@ -66,7 +67,7 @@ struct BucketPairing {
                 excluded.append(total)
                 continue
             } else if !selector.allMatch(labels) {
-                // The total belongs to another metric than the buckets, so its events may be in any of the buckets.
+                // The total belongs to a different metric from the buckets, so its events may be in any of the buckets.
                 measured = indicator.partKind == .good ? ofAnyBucket : total.life.sampled
             }
             let hasEvents = total.life.segments.contains { $0.last > 0 }

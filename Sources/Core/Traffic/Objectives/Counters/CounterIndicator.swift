@@ -88,8 +88,8 @@ struct CounterIndicator: Sendable {
         if partFilter == nil {
             some = try await series(readsAll ? part.matchers : part.exactMatchers)
         }
-        // If the two results differ in size, some histograms may have no bucket exactly at the bound. Read all buckets
-        // then, to find the nearest ones.
+        // If the number of bucket series differs from the number of totals, some histograms may have no bucket exactly
+        // at the bound. In that case, read all buckets to find the nearest ones.
         if part.bound != nil, !readsAll, some.count != all.count {
             some = try await series(part.matchers)
         }
@@ -122,7 +122,9 @@ extension CounterIndicator {
         }
     }
 
-    /// Recognises queries that are plain sums of counters; `part` may also be the total minus such a sum.
+    /// Creates an indicator from queries that are plain sums of counters, and fails for other queries.
+    ///
+    /// `part` may also be the total minus such a sum.
     init?(total: Expression, part: Expression, isGood: Bool) throws {
         guard let all = try Sum(total) else { return nil }
         var (part, isGood) = (part, isGood)

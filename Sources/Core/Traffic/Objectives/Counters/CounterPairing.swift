@@ -4,8 +4,8 @@ internal import PromQL
 /// Finds the times in which counters of one side of an indicator are missing while the other side has samples.
 ///
 /// One side has the totals, and the other side has the good or bad events. A missing counter may be late, or
-/// relabelling may have dropped it. But its sender may also have expired it because it had no events, and then nothing
-/// is wrong. The events of the other side are therefore still counted, and the report only adds a warning.
+/// relabelling may have dropped it. But nothing is wrong if the sender has merely expired the counter for lack of
+/// events. The events of the other side are therefore still counted, and the report only adds a warning.
 struct CounterPairing {
     typealias Entry = EventCounting.Entry
 

@@ -25,7 +25,7 @@ struct CounterSelector: Sendable {
             matchers + [try LabelMatcher(name: "le", operation: .matches, value: pattern)]
     }
 
-    /// Takes the bound from a matcher `le="…"`.
+    /// Creates a selector whose ``bound`` is the value of the matcher `le="…"`, if `matchers` has one.
     init(_ matchers: [LabelMatcher]) throws {
         let bound = matchers.first { $0.name == "le" && $0.operation == .equal }.flatMap {
             Double($0.value)

@@ -14,9 +14,10 @@ struct EventCounting {
         let bound: Double
         /// The index in `instrument.parts` of the lowest bucket that has all observations up to ``bound``.
         var part: Int
-        /// The nearest buckets below ``bound``, each with the times in which it is used.
+        /// The nearest bucket below ``bound``, with the times in which it is used.
         ///
-        /// Observations that lie in ``part`` but not in the lower bucket may be either above or below the bound.
+        /// There are several entries if the histogram's buckets change over time. Observations that lie in ``part`` but
+        /// not in the lower bucket may be either above or below the bound.
         var lowerParts: [(part: Int, times: Coverage?)]
         /// The time after which the samples of this entry are ignored.
         var end = Int64.max
@@ -44,9 +45,9 @@ struct EventCounting {
         "At times no series of good events exists, so all events count as bad."
     private static let severalBuckets: ByteString =
         "The selector of good or bad events matches several buckets of a histogram, and only the highest one counts. Choose one bucket with the label le."
-    /// The bytes of memory for the copies of one entry in the tables that pair totals with good or bad events.
+    /// The bytes of memory charged for the copies of one entry, excluding its labels.
     ///
-    /// The labels of the entry are not included.
+    /// The copies are held in the tables that pair totals with good or bad events.
     private static let pairingSize = 2 * MemoryLayout<Entry>.stride
     /// The names of the HA replica labels, except the name `replica`, which applications use for other purposes.
     private static let replicaLabels = Instrument.replicaLabels.filter { $0 != "replica" }

@@ -6,13 +6,15 @@ extension Lifetime {
         Coverage(runs.map { $0.lowerBound - margin...$0.upperBound + margin })
     }
 
-    /// The runs of samples as spans, which start 1 ms before the first sample because a span excludes its start.
+    /// The time span of each run of samples.
+    ///
+    /// Each span starts 1 ms before the run's first sample, because a span excludes its start.
     var scrapedSpans: [ClosedRange<Int64>] { runs.map { $0.lowerBound - 1...$0.upperBound } }
 
     /// Returns the times at which both series have samples.
     ///
-    /// If one series begins or returns while the other continues, its first sample is excluded, because that sample may
-    /// hold older events.
+    /// If one series begins or returns while the other continues, the first sample of the new or returning series is
+    /// excluded, because that sample may hold older events.
     func shared(with other: Lifetime) -> Coverage {
         let absent = Coverage(absences(beside: other) + other.absences(beside: self))
         var shared = Coverage()

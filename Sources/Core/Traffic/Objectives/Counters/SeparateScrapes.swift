@@ -43,8 +43,8 @@ enum SeparateScrapes {
             let rest = abs(distance) % interval
             return min(rest, interval - rest) <= entry.life.timeTolerance
         }
-        // A series of deltas pauses while it has no events, so the distance between its samples is not its scrape
-        // interval.
+        // Assume that a series of deltas is scraped together with the totals. Such a series pauses while it has no
+        // events, so the times of its samples do not show when it is scraped.
         return entry.instrument.isOfDeltas
             || isWholeIntervals(entry.life.start - total.lowerBound)
             || isWholeIntervals(entry.life.span.upperBound - total.upperBound)
