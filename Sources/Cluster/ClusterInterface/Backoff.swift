@@ -12,8 +12,9 @@ package struct Backoff: Sendable {
     ///
     /// - Parameters:
     ///   - failures: The number of failures in a row. Without a failure there is no wait.
-    ///   - jitter: A random factor of at most 1, which keeps clients that failed together from retrying together.
-    ///   - requested: The wait that the server has asked for, as with `Retry-After`.
+    ///   - jitter: A random factor of at most 1 by which the wait is multiplied. It keeps clients that failed together
+    ///     from retrying together.
+    ///   - requested: The minimum wait that the server has asked for, as with `Retry-After`.
     package func wait(
         afterFailures failures: Int,
         jitter: Double = 1,

@@ -32,7 +32,9 @@ extension ProcessClock {
 }
 
 extension Duration {
-    /// The duration in whole milliseconds; durations from settings are limited, so they cannot overflow.
+    /// The duration in whole milliseconds.
+    ///
+    /// The calculation cannot overflow for a duration from the settings, because the settings limit its range.
     package var milliseconds: Int64 {
         components.seconds * 1000 + components.attoseconds / 1_000_000_000_000_000
     }

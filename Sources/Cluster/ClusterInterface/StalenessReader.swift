@@ -4,11 +4,11 @@ package import MetricsModel
 ///
 /// PromQL cannot do that, because it hides staleness markers.
 package protocol StalenessReader: Sendable {
-    /// The kind of the last sample that the matching series have in `times`, or within the lookback delta before
-    /// `times`.
+    /// Returns how the matching series end: with a value, with a staleness marker, or without any sample.
     ///
-    /// If the series end in different ways, the highest-ranking kind is returned: a value ranks above a staleness
-    /// marker, and a marker above no sample.
+    /// The call looks at the last sample of each series in `times`, or within the lookback delta before `times`. If the
+    /// series end in different ways, the highest-ranking kind is returned: a value ranks above a staleness marker, and
+    /// a marker above no sample.
     func ending(
         matching matchers: [LabelMatcher],
         of tenant: TenantID,

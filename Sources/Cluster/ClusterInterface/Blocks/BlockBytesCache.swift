@@ -8,6 +8,8 @@ public protocol BlockBytesCache: Sendable {
 
     /// Adds byte ranges of blocks to the cache, without waiting for them to be stored.
     ///
-    /// - Parameter bytes: The bytes of each range of each block.
+    /// - Parameters:
+    ///   - read: The blocks and their ranges.
+    ///   - bytes: The bytes of each range of each block, in the order of `read`.
     func keep(_ read: [BlockRead], _ bytes: [[[UInt8]]])
 }

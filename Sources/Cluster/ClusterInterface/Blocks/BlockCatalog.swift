@@ -10,7 +10,7 @@ public protocol BlockCatalog: Sendable {
     /// - Throws: ``StoreError``.
     func tenantsWithBlocks(after last: TenantID?, limit: Int) async throws -> [TenantID]
 
-    /// The metrics of the tenant's blocks with samples in the range, the oldest block first.
+    /// The metrics of each of the tenant's blocks that overlaps the range, the oldest block first.
     ///
     /// - Throws: ``StoreError``.
     func metrics(of tenant: TenantID, overlapping range: TimeRange) async throws -> [BlockMetrics]

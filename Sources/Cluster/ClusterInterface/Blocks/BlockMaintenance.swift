@@ -11,7 +11,7 @@ public protocol BlockMaintenance: BlockStore {
     /// It is declared twice, because adding a common parent protocol would change the public API of both protocols.
     func tenantsWithBlocks(after last: TenantID?, limit: Int) async throws -> [TenantID]
 
-    /// One page of the live blocks of all tenants whose level is below `level`, sorted by tenant, start time and id.
+    /// One page of the live blocks with a level below `level`, across all tenants, sorted by tenant, start time and id.
     ///
     /// - Parameters:
     ///   - level: The exclusive upper bound on ``BlockRecord/level``; 1 or 2.
@@ -44,7 +44,7 @@ public protocol BlockMaintenance: BlockStore {
         grace: Duration
     ) async throws
 
-    /// Retires the live blocks of the lease's tenant whose samples are all older than a time.
+    /// Retires each live block of the lease's tenant if all samples in the block are older than `time`.
     ///
     /// - Parameter time: The cutoff in milliseconds; a block is retired if its range ends at or before this time.
     /// - Returns: The number of retired blocks.

@@ -3,7 +3,7 @@ public import MetricsModel
 /// A request for some of the bytes of one block.
 public struct BlockRead: Sendable, Equatable {
     public var block: BlockRecord
-    /// Byte offsets into the body.
+    /// The ranges to read, as byte offsets into the block's body.
     public var ranges: [Range<Int>]
 
     public init(_ block: BlockRecord, ranges: [Range<Int>]) {

@@ -75,7 +75,7 @@ public struct BlockRecord: Sendable, Equatable {
     public var sampleCount: Int
     /// The size of the block's body in bytes.
     public var size: Int
-    /// The position of the directory in the body.
+    /// The byte range of the block's directory within the body.
     public var directory: Range<Int>
     /// The number of the newest deletion that the block has *seen*, or 0; see ``SeriesDeletion``.
     ///
@@ -113,13 +113,13 @@ public struct BlockRecord: Sendable, Equatable {
 /// A block to be stored.
 public struct NewBlock: Sendable {
     public var record: BlockRecord
-    /// A summary of each metric, by name, for planning and cardinality.
+    /// A summary of each metric in the block, which the catalog stores for cardinality reports.
     public var metrics: [MetricSummary]
     public var body: [UInt8]
     /// The number of the newest deletion request that must not be applied to this block; later requests are applied.
     ///
-    /// It is nil in the usual case, in which the publishing ingester has flushed for every deletion request. The store
-    /// then sets the number itself.
+    /// It is usually nil. The store then uses the number of the tenant's newest request for which all ingesters have
+    /// flushed their heads.
     public var deletionsSeen: Int64?
 
     public init(

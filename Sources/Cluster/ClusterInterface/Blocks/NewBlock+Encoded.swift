@@ -4,8 +4,8 @@ public import MetricsModel
 extension NewBlock {
     /// Creates a block with its catalog row from an encoded block, using the hash of the bytes as its id.
     ///
-    /// Identical blocks therefore have the same id. So neither a flush that is repeated after a crash nor a replica
-    /// with the same samples stores a second copy.
+    /// Identical blocks therefore have the same id. As a result, no second copy is stored when a flush is repeated
+    /// after a crash, or when another replica flushes the same samples.
     public init(_ block: EncodedBlock, of tenant: TenantID, level: Int) {
         self.init(
             record: BlockRecord(

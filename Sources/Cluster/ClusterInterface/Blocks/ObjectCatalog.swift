@@ -10,9 +10,9 @@ package import MetricsModel
 package protocol ObjectCatalog: Sendable {
     func state() async throws -> BucketState
 
-    /// Replaces ``BucketState/ownership``.
+    /// Replaces ``BucketState/ownership`` if its value is still `old`.
     ///
-    /// - Returns: false if another process has changed it first.
+    /// - Returns: false if another process has changed the value first.
     func setOwnership(_ ownership: String, replacing old: String) async throws -> Bool
 
     // MARK: Reading
@@ -51,18 +51,19 @@ package protocol ObjectCatalog: Sendable {
     /// - Parameter isImport: true if the block holds imported samples; false if it was merged from existing blocks.
     func beginUpload(of block: BlockRecord, to key: String, isImport: Bool) async throws
 
-    /// Milliseconds since the last block in a time range was stored; nil if the range has no block.
+    /// Milliseconds since the most recent late block in a time range was stored; nil if the range has no late block.
     ///
-    /// Only live blocks that start in the range and have not been merged into a day block count.
+    /// A late block is a live block that starts in the range and has not been merged into a day block yet.
     func ageOfLateBlocks(of tenant: TenantID, in range: TimeRange) async throws -> Int64?
 
     /// Makes the block's row refer to its object in the bucket, and deletes the block's bytes from the database.
     ///
-    /// Before the call, the upload must have been recorded with ``beginMove(of:to:)``, the object verified, and its
-    /// description written to the bucket.
+    /// The caller must first record the upload with ``beginMove(of:to:)``, verify the object, and write the block's
+    /// description to the bucket.
     ///
-    /// - Returns: false, without a change, if ``beginMove(of:to:)`` would return false, if `location` is no longer the
-    ///   adopted bucket, or if a sweep has treated the upload as abandoned and so may have deleted the object already.
+    /// - Returns: false if the move is refused, in which case nothing changes. It is refused if ``beginMove(of:to:)``
+    ///   would return false, or if `location` is no longer the adopted bucket. It is also refused if a sweep has
+    ///   treated the upload as abandoned, because that sweep may have deleted the object.
     func finishMove(of block: BlockRecord, to key: String, in location: String) async throws -> Bool
 
     // MARK: Moving back
@@ -94,7 +95,7 @@ package protocol ObjectCatalog: Sendable {
 
     func noteDescribed(_ deletion: SeriesDeletion) async throws
 
-    /// The retention policies that have removed series, across all tenants.
+    /// The retention policies of all tenants that have been applied and have removed series.
     ///
     /// - Parameter onlyUndescribed: Whether to omit the policies that have already been written to the bucket with
     ///   their latest ``AppliedRetention/time``.
@@ -104,8 +105,9 @@ package protocol ObjectCatalog: Sendable {
     /// missing.
     func addDescribed(_ applied: AppliedRetention) async throws
 
-    /// The live blocks in the bucket whose description object is missing, or predates a deletion that was applied to
-    /// them.
+    /// The live blocks in the bucket whose description object has to be written.
+    ///
+    /// The description is either missing, or was written before the last deletion was applied to the block.
     func undescribedBlocks(limit: Int) async throws -> [BlockRecord]
 
     func noteDescribed(_ block: BlockRecord) async throws
@@ -120,12 +122,15 @@ package protocol ObjectCatalog: Sendable {
 
     // MARK: Sweeping
 
-    /// Records a sweep as the newest one.
+    /// Records a sweep as the newest one, and detects whether the database was restored.
+    ///
+    /// Each sweep writes its name to the bucket. If the bucket holds a name that the database does not know, the
+    /// database has been restored to an earlier state. It may then list objects as released although they are still
+    /// needed. So the call resets the release time of every released object to now, which postpones the object's
+    /// deletion.
     ///
     /// - Parameter found: The sweep name that the bucket's ``ObjectKeys/sweepMark`` holds; empty if there is none.
-    /// - Returns: true if this database has no record of the sweep `found`, which means that the database was restored.
-    ///   The restore may have lost catalog rows that still used released objects. So the release time of every released
-    ///   object is reset to now, which postpones its deletion.
+    /// - Returns: true if the database does not know the name `found`.
     func beginSweep(_ sweep: String, found: String, isOwner: Bool) async throws -> Bool
 
     /// Looks up objects in the catalog by key.
@@ -148,8 +153,10 @@ package protocol ObjectCatalog: Sendable {
     /// Blocks whose objects this sweep has not seen.
     func blocks(unseenBy sweep: String, limit: Int) async throws -> [BlockRecord]
 
-    /// Records the result of a sweep, and forgets objects that were released more than a week ago and that the sweep
-    /// did not find in the bucket.
+    /// Records the result of a sweep, and removes old records of released objects.
+    ///
+    /// A record is removed if its object was released more than a week ago and the sweep did not find the object in the
+    /// bucket.
     func finishSweep(_ sweep: String, with result: SweepResult) async throws
 
     // MARK: Checking
@@ -170,9 +177,10 @@ package protocol ObjectCatalog: Sendable {
     /// that it had not moved to the bucket yet, and these blocks cannot be recovered.
     func adoptKeys(_ keys: ObjectKeys, location: String, ownership: String) async throws
 
-    /// Records a possible data loss before a deletion request runs a second time.
+    /// Records a possible data loss before a recovery applies a deletion request a second time.
     ///
-    /// The loss is recorded only if the request's range overlaps blocks that were stored after the request was made.
+    /// The second run may delete samples that were written after the request was made. So the loss is recorded only if
+    /// the request's range overlaps blocks that were stored after that time.
     func noteRepeating(_ deletion: SeriesDeletion) async throws
 
     /// Records a deletion request that a recovery has found in the bucket, without applying it to live blocks.
@@ -195,6 +203,9 @@ package protocol ObjectCatalog: Sendable {
     func enter(_ block: NewBlock, isDescribed: Bool, insteadOf lostKey: String?) async throws
 
     /// Releases the object of a block that is not in the catalog, and makes the staged `children` live instead.
+    ///
+    /// A recovery calls this for an object that it has found in the bucket. The children are copies of the block
+    /// without its deleted samples; there are none if the object is simply discarded.
     func release(_ block: BlockRecord, for children: [BlockRecord]) async throws
 
     /// Records the end of a recovery, and the objects that are still unknown to the catalog.
@@ -211,7 +222,8 @@ package struct KnownObjects: Sendable {
     package var released: [String]
     /// The keys among `released` whose upload has neither finished nor been given up by a sweep.
     package var uploading: [String]
-    /// The keys among `uploading` whose import began before the last restart, failover or restore of the database.
+    /// The keys among `uploading` that belong to imports begun before the last restart, failover or restore of the
+    /// database.
     ///
     /// Such an import may have finished in a commit that the database has lost.
     package var earlierImports: [String]

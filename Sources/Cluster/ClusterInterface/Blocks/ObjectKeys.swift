@@ -1,6 +1,8 @@
 package import MetricsModel
 
-/// The keys of one store in its bucket; `docs/reference/formats/bucket.md` lists them.
+/// Builds and parses the object keys of one store in its bucket.
+///
+/// `docs/reference/formats/bucket.md` lists the keys.
 ///
 /// Every upload of a block gets a new key. So an upload that completes late overwrites nothing, and deleting an object
 /// cannot remove a later upload of the same block.
@@ -9,9 +11,11 @@ package struct ObjectKeys: Sendable, Equatable {
     package enum Kind: Sendable, Equatable {
         /// The bytes of a block.
         case block
-        /// The description of the block object with this key; a recovery reads it to rebuild the catalog.
+        /// The description of a block, which a recovery reads to rebuild the catalog; the value is the key of the
+        /// block's object.
         case description(String)
-        /// The retirement mark of the block object with this key; it tells a recovery to skip the block.
+        /// The retirement mark of a block, which tells a recovery to skip the block; the value is the key of the
+        /// block's object.
         case retirement(String)
         /// A deletion request; the value is its ``SeriesDeletion/name``.
         case deletion(String)
@@ -91,7 +95,7 @@ package struct ObjectKeys: Sendable, Equatable {
             + "\(block.id)-\(BlockID.hexadecimal(random))"
     }
 
-    /// Whether a key has the form that ``key(for:random:)`` of this store gives.
+    /// Whether a key names a block object of this store, in the form that ``key(for:random:)`` returns.
     package func isOfBlock(_ key: String) -> Bool {
         Self.parse(key).map { $0.kind == .block && owns(store: $0.store) } ?? false
     }

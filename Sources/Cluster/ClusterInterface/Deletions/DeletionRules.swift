@@ -19,7 +19,7 @@ public struct DeletionRules: Sendable {
         }
     }
 
-    /// The location of samples, which determines the deletions that apply to them.
+    /// The location of samples, which determines which deletions apply to the samples.
     public enum Place: Sendable {
         case memory
         /// A block to which all deletions up to the given number have been applied.

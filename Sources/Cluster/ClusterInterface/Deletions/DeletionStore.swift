@@ -6,7 +6,7 @@ public import MetricsModel
 public protocol DeletionStore: Sendable {
     /// Commits a deletion request, which applies to all queries that begin later.
     ///
-    /// - Returns: The deletion with its number and the store's time.
+    /// - Returns: The request, with the number and the request time that the store has assigned.
     func order(
         _ selectors: [String],
         of tenant: TenantID,
@@ -19,7 +19,9 @@ public protocol DeletionStore: Sendable {
         overlapping range: TimeRange
     ) async throws -> [SeriesDeletion]
 
-    /// The deletions that a query of a time range reads before it lists its blocks, sorted by number.
+    /// Returns the deletions that a query needs for a time range, sorted by number.
+    ///
+    /// A query reads them before it lists its blocks.
     ///
     /// The result contains all of ``deletionsInForce(of:overlapping:)``. It may also contain the tenant's newest
     /// processed deletion, even if that deletion lies outside the range. If a processed deletion overlaps the range,
@@ -51,10 +53,10 @@ public protocol DeletionStore: Sendable {
 
     /// Moves a deletion on to a later phase.
     ///
-    /// Nothing happens if the deletion does not exist or is already in a later phase. A deletion also does not become
-    /// processed while a live block in its range has not seen it (see ``BlockRecord/deletionsSeen``).
+    /// Nothing happens if the deletion does not exist or is already in a later phase. A deletion can become processed
+    /// only after every live block in its range has seen it (see ``BlockRecord/deletionsSeen``).
     ///
-    /// - Returns: Whether it was moved.
+    /// - Returns: Whether the phase has changed.
     @discardableResult
     func advance(_ deletion: SeriesDeletion, to phase: SeriesDeletion.Phase) async throws -> Bool
 

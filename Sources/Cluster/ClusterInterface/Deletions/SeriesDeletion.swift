@@ -2,12 +2,13 @@ public import MetricsModel
 
 /// A tenant's request to delete the samples of some series in a time range.
 ///
-/// The request applies to the samples that exist when it is made. Samples that are acknowledged after it has reached
-/// ``Phase/stored`` are kept, even if they are in the range.
+/// The request applies to the samples that exist when it is made. A sample is kept, even if it is in the range, if its
+/// write is acknowledged after the request has reached ``Phase/stored``.
 public struct SeriesDeletion: Sendable, Equatable, Codable {
     /// The progress of a deletion.
     public enum Phase: String, Sendable, CaseIterable, Codable {
-        /// Pending: ingesters may still hold affected samples, so these are hidden both in memory and in blocks.
+        /// Pending: ingesters may still hold affected samples, so queries hide the affected samples both in memory and
+        /// in blocks.
         case ordered
         /// Flushed: all affected samples are in blocks, to which the deletion has yet to be applied.
         case stored
@@ -18,8 +19,9 @@ public struct SeriesDeletion: Sendable, Equatable, Codable {
     public var tenant: TenantID
     /// The request's number, which is positive and unique within the tenant; later requests have greater numbers.
     public var number: Int64
-    /// The PromQL selectors; the request deletes from series that match any of them, or from all series if the list is
-    /// empty.
+    /// The PromQL selectors of the series to delete from.
+    ///
+    /// A series is affected if it matches any selector. An empty list selects all series.
     public var selectors: [String]
     /// The time range to delete, in milliseconds.
     public var range: TimeRange

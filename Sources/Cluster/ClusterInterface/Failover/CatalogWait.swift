@@ -25,7 +25,7 @@ struct CatalogWait {
     private var waiting: [StoreStatus.Unchecked] = []
     /// The ingesters whose last blocks may be missing because a standby was promoted; queries proceed with a warning.
     private(set) var doubtful: [String] = []
-    /// The term in which the database refused the status query, for example because a grant is missing.
+    /// The term in which the database refused the status query, and the cause, such as a missing grant.
     private(set) var refusal: (term: String?, cause: String)?
 
     /// - Parameter unchecked: The ingesters that have not checked the catalog yet, except those that this process has
@@ -56,6 +56,6 @@ struct CatalogWait {
         return needed.isEmpty ? .usable : .incomplete(waitingFor: needed)
     }
 
-    /// Whether the status of `term` has been read, and queries have no ingester to wait for.
+    /// Whether the ``StoreStatus`` has been read in `term`, and queries have no ingester to wait for.
     func isSettled(in term: String) -> Bool { checkedTerm == term && waiting.isEmpty }
 }

@@ -77,7 +77,11 @@ public struct DataLoss: Sendable, Hashable {
         self.init(tenant: nil, range: range, cause: cause)
     }
 
-    /// Creates the loss that removing dead ingesters causes.
+    /// Creates the loss that results from removing dead ingesters from the ring.
+    ///
+    /// - Parameters:
+    ///   - gap: The period in which the lost samples arrived, given as ages.
+    ///   - wallClock: The time from which these ages are counted back, in milliseconds since the Unix epoch.
     public init(removing gap: LogGap, at wallClock: Int64) {
         self.init(arrivedIn: gap.times(at: wallClock, margin: 0), cause: .ingestersRemoved)
     }
@@ -100,10 +104,11 @@ public struct DataLoss: Sendable, Hashable {
         (self.tenant ?? tenant) == tenant && self.range.overlaps(range)
     }
 
-    /// Whether `times` may lack late samples: samples that arrived during ``range``, but have timestamps before it.
+    /// Whether this loss may include late samples with timestamps in `times`.
     ///
-    /// Late samples can have any age, despite `limits.maxSampleAge`. That limit may have changed since they arrived,
-    /// and it does not apply to the series that Engram itself writes for `limits.recordServices`.
+    /// A late sample arrived during ``range``, but has a timestamp before that range. Late samples can have any age,
+    /// despite `limits.maxSampleAge`. That limit may have changed since they arrived, and it does not apply to the
+    /// series that Engram itself writes for `limits.recordServices`.
     package func affectsLateSamples(in times: TimeRange) -> Bool {
         let isByArrival =
             cause == .logsLost || cause == .ingestersRemoved || cause == .databaseWentBack

@@ -88,9 +88,10 @@ public struct FlushNotes: Sendable, Equatable {
     ///
     /// It is nil before the first contact with a database.
     public var known: StoreMark?
-    /// The ``StoreMark/progress`` since which these notes record every flush.
+    /// The point in the database's history (a ``StoreMark/progress``) since which these notes record every flush.
     ///
-    /// A nil value is replaced the next time that the ingester reaches a database.
+    /// It is nil if the notes may lack a flush. The ingester then sets it to the current progress the next time that it
+    /// reaches a database.
     public var completeSince: Int64?
     /// The receipts, oldest first.
     public var receipts: [Receipt] = []

@@ -9,10 +9,11 @@ package struct LostRegistration: Sendable, Equatable {
     ///
     /// It is 0 if no bound is known.
     package var joinedAt: Int64
-    /// When this process first saw the instance's last registration.
+    /// When this process first saw the instance's last registration, in milliseconds since the Unix epoch.
     ///
     /// The time is used to estimate when the rollback happened. A term (see ``StoreHistory``) whose
-    /// ``StoreMark/progress`` is later than this time must have begun after the rollback, so the estimate ignores it.
+    /// ``StoreMark/progress`` is later than this time must have begun after the rollback, so the estimate ignores that
+    /// term.
     package var seenAt: Int64
 
     /// The maximum difference between `joinedAt` or `seenAt` and the database's clock, in milliseconds.
@@ -36,7 +37,9 @@ package protocol RegistrationHistory: Sendable {
     /// The last epoch of each of the instances; an instance that has never registered is omitted.
     func epochs(of instances: [String]) async throws -> [String: Int64]
 
-    /// The ingesters that queries wait for because commits were lost, sorted; the call changes nothing.
+    /// The sorted names of the ingesters that queries wait for because the database has lost commits.
+    ///
+    /// The call changes nothing.
     func awaitedIngesters() async throws -> [String]
 
     /// Records that the database has lost these registrations, which proves that it has lost commits.

@@ -4,7 +4,9 @@
 ///
 /// Every call throws ``StoreError``.
 package protocol RingRecovery: Sendable {
-    /// Makes queries wait for the ingesters whose registrations the database lacks in the given term.
+    /// Finds the ingesters whose registrations the database has lost, and makes queries wait for these ingesters.
+    ///
+    /// - Parameter term: The current term of the database.
     func listForgottenIngesters(in term: String) async throws
 
     /// Whether all queriers have had time to read a ring that lists this ingester.

@@ -16,7 +16,9 @@ public final class StoreFollower: Sendable {
         ///
         /// Such a mark proves that commits were lost.
         public var lostMark: StoreMark?
-        /// The ingesters that this check gave up waiting for; a data loss is recorded for each one's time range.
+        /// The ingesters that this check gave up waiting for.
+        ///
+        /// For each of them, a data loss is recorded that covers its ``StoreStatus/Unchecked/range``.
         public var givenUp: [StoreStatus.Unchecked] = []
         /// The ingesters of ``givenUp`` that were dead, and were removed from the ring.
         package var removed: [String] = []
@@ -81,7 +83,8 @@ public final class StoreFollower: Sendable {
 
     /// A counter that changes whenever a check may have recorded data losses.
     ///
-    /// It changes before queries may use the catalog again.
+    /// The counter changes no later than the moment at which queries may use the catalog again. So a query that uses
+    /// the catalog can tell that the list of losses has to be read again.
     public var revision: Int { state.withLock { $0.revision } }
 
     /// The warning to add to query responses while the catalog cannot be checked for lost commits; nil if none is
@@ -108,7 +111,8 @@ public final class StoreFollower: Sendable {
             return try await readStatus(isCheckedLocally: isCheckedLocally)
         } catch let error as StoreError {
             if case .unavailable = error, error.refusal == nil { throw error }
-            // The database is reachable, so this error may recur in every check. Let queries proceed with a warning.
+            // The database is reachable, so this error is not a passing outage and may recur in every check. Let
+            // queries proceed with a warning, instead of failing indefinitely.
             let cause = error.refusal ?? "\(error)"
             state.withLock { $0.wait.noteRefusal(in: history.currentTerm, cause: cause) }
             throw error
@@ -219,11 +223,11 @@ public final class StoreFollower: Sendable {
     /// it is dead.
     ///
     /// After a database rollback, the ring may list ingesters that have left permanently. Two such ingesters would make
-    /// every query fail, and the usual removal refuses to remove one of them while the other is listed. So they must be
-    /// removed here.
+    /// every query fail. The usual removal of dead ingesters does not help, because it refuses to remove one dead
+    /// ingester while another is on the ring. So this method removes them.
     ///
-    /// For a dead ingester, the recorded loss also covers all samples that it may have held according to its row in the
-    /// ring.
+    /// For a dead ingester, the recorded loss also covers the samples that were not in blocks yet according to the
+    /// ingester's row in the ring.
     private func giveUp(_ ingester: StoreStatus.Unchecked, _ report: inout Report) async throws {
         var ingester = ingester
         let status = report.status
@@ -232,7 +236,8 @@ public final class StoreFollower: Sendable {
         }
         if let dead {
             // The ingester may be alive and only cut off from the database. It then accepts writes until all
-            // distributors have seen its removal from the ring, so the range extends into the future.
+            // distributors have seen its removal from the ring. To cover these writes, extend the range of the loss
+            // into the future.
             let unstored = dead.gapWithoutLog.times(at: status.now, margin: 0)
             ingester.range = ingester.range.union(
                 TimeRange(start: unstored.start, end: status.now + timeout)

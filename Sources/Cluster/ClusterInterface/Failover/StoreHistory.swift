@@ -7,9 +7,9 @@ public import MetricsModel
 ///
 /// Every call throws ``StoreError``.
 public protocol StoreHistory: Sendable {
-    /// The term of the server that this process uses; nil before its first transaction.
+    /// The term of the database server that this process uses; nil before the process's first transaction.
     ///
-    /// It changes before the first transaction of a new term returns.
+    /// The value is updated before the first transaction of a new term returns.
     var currentTerm: String? { get }
 
     /// The state of the current term.
@@ -34,7 +34,7 @@ public protocol StoreHistory: Sendable {
     ///   false, the ingester stays in ``StoreStatus/unchecked`` with `cannotTell` set.
     func noteChecked(_ instance: String, in term: String, isComplete: Bool) async throws
 
-    /// The given blocks that are neither live nor retired.
+    /// Returns those of `ids` that the catalog lists neither as live nor as retired blocks.
     func absentBlocks(_ ids: [BlockID], of tenant: TenantID) async throws -> [BlockID]
 
     /// The deletions of all tenants that were requested since a time, newest first.
@@ -88,7 +88,7 @@ public struct StoreStatus: Sendable, Equatable {
         public var instance: String
         /// The time range of the samples that the ingester may have flushed after ``reached``.
         public var range: TimeRange
-        /// The ``StoreMark/progress`` that the database had reached before the term in which the ingester was listed as
+        /// The highest ``StoreMark/progress`` of the earlier terms, as of the time at which the ingester was listed as
         /// unchecked.
         public var reached: Int64
         /// When the ingester was listed as unchecked, or when a process last recorded that commits were lost.
@@ -128,7 +128,8 @@ public struct StoreStatus: Sendable, Equatable {
     public var wentBackAt: Int64?
     /// A deletion request number that is lower than the number of every pending request of any tenant.
     ///
-    /// It is one below the oldest pending request, or the number of the newest request if none is pending.
+    /// It is the number of the oldest pending request minus one. If no request is pending, it is the number of the
+    /// newest request.
     public var deletionsSeen: Int64
     /// The unchecked ingesters, ordered by instance.
     public var unchecked: [Unchecked]

@@ -1,6 +1,6 @@
 public import MetricsModel
 
-/// Series of one ingester or block with their labels, and how much data they have.
+/// The labels of some series of one ingester or block, and the number and time range of their chunks.
 public struct CountedSeries: Sendable, Equatable {
     public var columns: LabelColumns
     /// The number of chunks of these series that overlap the requested range.

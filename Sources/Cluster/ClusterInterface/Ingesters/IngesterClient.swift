@@ -29,9 +29,10 @@ public protocol IngesterClient: Sendable {
         _ take: @escaping @Sendable (PackedSeries) async throws -> Void
     ) async throws
 
-    /// Streams the response in pieces; each is built after `take` has returned for the previous piece.
+    /// Performs the given read and streams the response in pieces.
     ///
-    /// Queries fall back to `select`, `pages` and `streamSeries` only if this call is unsupported.
+    /// Each piece is built only after `take` has returned for the previous piece. Queries fall back to `select`,
+    /// `pages` and `streamSeries` only if this call is unsupported.
     ///
     /// - Parameter take: Receives each piece. If it throws, the call ends.
     func read(
@@ -73,8 +74,8 @@ public protocol IngesterClient: Sendable {
 
     /// Returns the timestamp from which onwards this ingester still has all of a tenant's samples in memory.
     ///
-    /// The result is in milliseconds since the Unix epoch. Every sample that the ingester accepted with this or a later
-    /// timestamp can be read without reading a block. The result never decreases while the ingester runs.
+    /// The result is in milliseconds since the Unix epoch. If the ingester has accepted a sample with this or a later
+    /// timestamp, that sample can be read without reading a block. The result never decreases while the ingester runs.
     ///
     /// - Parameter departure: The last time at which another ingester may have left the ring, in milliseconds. Samples
     ///   that arrived before that time may exist only in the blocks that the departed ingester flushed. So the result
@@ -88,8 +89,8 @@ public protocol IngesterClient: Sendable {
     /// - Parameters:
     ///   - known: The ingesters on the querier's copy of the ring; empty if the querier does not send their names.
     ///   - start: The earliest timestamp that the query needs.
-    /// - Returns: nil if the querier's copy of the ring is outdated, because an ingester that may have samples for the
-    ///   query has joined or left.
+    /// - Returns: nil if the querier's copy of the ring is outdated. This is the case if an ingester has joined or left
+    ///   the ring and may have samples for the query.
     func wholeSince(
         _ tenant: TenantID,
         departure: Int64,
@@ -97,7 +98,9 @@ public protocol IngesterClient: Sendable {
         forQueryFrom start: Int64
     ) async throws -> Int64?
 
-    /// The timestamp of the newest sample that a client has sent for a tenant, capped at the time of its arrival.
+    /// The timestamp of the newest sample that a client has sent for a tenant.
+    ///
+    /// For a sample with a timestamp in the future, the time of its arrival is used instead.
     ///
     /// - Returns: Milliseconds since the Unix epoch; nil if no sample has arrived since the ingester started.
     func newestSent(by tenant: TenantID) async throws -> Int64?
@@ -113,10 +116,12 @@ public protocol IngesterClient: Sendable {
     /// Some of this ingester's samples may therefore lack a replica.
     func noteMissedWrites(of instance: String) async throws
 
-    /// Stores which clients send some series, and returns what was stored before for the same series.
+    /// Stores the current senders of the given series, and returns the senders that were stored before for these
+    /// series.
     ///
-    /// Each line describes the sender of one series, and begins with the key of that series and a space. From the
-    /// returned lines, a distributor learns which other clients write the same series through other distributors.
+    /// A sender is a client that writes the series. Each line consists of the key of one series, a space, and a
+    /// description of the sender. From the returned lines, a distributor learns which other clients write the same
+    /// series through other distributors.
     func exchangeSenders(_ lines: [String], of tenant: TenantID) async throws -> [String]
 
     /// Records the heartbeat of a rule-evaluating process, and returns the recent heartbeats of all such processes.
@@ -144,7 +149,7 @@ public protocol IngesterClient: Sendable {
     var unreachableCause: String? { get }
 }
 
-/// Default implementations, which either give the same results in a slower way or throw.
+/// Default implementations, which use a slower method, report that the call is unsupported, or throw.
 extension IngesterClient {
     /// Returns nil by default, so the caller has to stream the series.
     public func pages(_ request: SelectRequest) async throws -> SeriesPages? { nil }
@@ -258,12 +263,14 @@ public struct SelectRequest: Sendable, Equatable {
     /// The matchers, all of which a series must pass; without matchers, every series is selected.
     public var matchers: [LabelMatcher]
     public var range: TimeRange
-    /// The query shards whose series are needed; only ``IngesterClient/read(_:_:)`` omits the other series.
-    public var shards = SeriesShards.all
-    /// The number of entries that the caller needs from the start of a list of series, label names or values; nil for
-    /// all.
+    /// The query shards whose series are needed.
     ///
-    /// A response may have more entries, because ingesters of earlier versions ignore the limit.
+    /// Only ``IngesterClient/read(_:_:)`` applies this filter; the other calls return the series of all shards.
+    public var shards = SeriesShards.all
+    /// The maximum number of entries that the caller needs; nil for all.
+    ///
+    /// The limit applies to lists of series, label names and label values, and selects the first entries of the list. A
+    /// response may have more entries, because ingesters of earlier versions ignore the limit.
     package var limit: Int?
 
     public init(tenant: TenantID, matchers: [LabelMatcher], range: TimeRange) {
@@ -309,7 +316,9 @@ public struct MetadataRequest: Sendable, Equatable {
     }
 }
 
-/// An error of an ingester; a later retry, or another replica, may succeed.
+/// An error of an ingester.
+///
+/// Unless the request is invalid, a later retry or another replica may succeed.
 public enum IngesterError: Error, Equatable, CustomStringConvertible {
     /// The ingester is starting, leaving or read-only.
     case notAcceptingWrites(state: String)

@@ -70,10 +70,10 @@ public struct ReadSet: Sendable {
     ///
     /// It is the write quorum minus one, so a query still reads at least one copy of each acknowledged sample.
     public var tolerated: Int
-    /// The latest time at which an ingester outside this set may have left the ring, in milliseconds since the Unix
-    /// epoch.
+    /// The time since which no ingester outside this set has been on the ring, in milliseconds since the Unix epoch.
     ///
-    /// An ingester flushes all its samples before it leaves. The value is `Int64.min` if ingesters never leave.
+    /// In other words, it is the latest time at which a former member may have left. An ingester flushes all its
+    /// samples before it leaves. The value is `Int64.min` if ingesters never leave.
     public var knownSince: Int64
 
     public init(
@@ -91,9 +91,9 @@ public struct ReadSet: Sendable {
     /// All ingesters that may hold samples, whether they can answer or not.
     public var instances: Set<String> { Set(members.map(\.instance) + missing.map(\.instance)) }
 
-    /// The state before the ring was read for the first time: no ingester is known.
+    /// The read set to use until the ring has been read for the first time, when no ingester is known.
     ///
-    /// In this state no query result is complete, and the process cannot tell whether all ingesters have flushed.
+    /// With this set, no query result is complete, and the process cannot tell whether all ingesters have flushed.
     public static let unread = ReadSet(
         members: [],
         missing: [Missing(instance: "all, since the ring was not read yet", domain: 0)],

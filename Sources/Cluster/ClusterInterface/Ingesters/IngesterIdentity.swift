@@ -46,6 +46,8 @@ public protocol CallAdmission: Sendable {
     /// The identity of the ingester.
     var identity: IngesterIdentity { get }
 
+    /// Checks that the ingester can answer a request completely.
+    ///
     /// - Throws: If the request may select samples that the ingester has accepted but no longer has.
     func admit(_ request: SelectRequest) throws(IngesterError)
 }

@@ -3,7 +3,7 @@ internal import MetricsModel
 
 /// Reads the items of ``PackedSeries`` in place.
 ///
-/// A value is valid only as long as the arrays that hold the items exist.
+/// This view points into the arrays that hold the items, so it is valid only as long as these arrays exist.
 public struct PackedItems: @unchecked Sendable {
     // Sharing these pointers is safe, because the arrays are not mutated while they are read.
     private let ends: UnsafeBufferPointer<UInt32>

@@ -32,7 +32,7 @@ public struct PackedSeries: Sendable, Equatable {
         public internal(set) var left: Int
     }
 
-    /// The size in bytes at which a piece of a response is passed on.
+    /// The size in bytes at which a piece of a streamed response is considered full, and is passed to the caller.
     public static let pieceSize = 512 << 10
     /// The minimum size of an item, in bytes.
     public static let leastItemSize = SeriesPage.leastItemSize
@@ -219,7 +219,7 @@ public struct PackedSeries: Sendable, Equatable {
         while let chunk = try next(&cursor) { visit(chunk) }
     }
 
-    /// Whether two items have the same labels and chunks.
+    /// Whether item `index` has the same labels and chunks as item `otherIndex` of `other`.
     public func hasSameBytes(_ index: Int, as otherIndex: Int, of other: PackedSeries) -> Bool {
         let range = range(of: index)
         let otherRange = other.range(of: otherIndex)

@@ -28,7 +28,7 @@ public enum ReplicaFailure: String, Sendable, CaseIterable {
 }
 
 extension IngesterError: ReplicaError {
-    /// The phrase that marks the error message of a tenant that has used up its share of an ingester's memory.
+    /// The phrase in an error message that shows that a tenant has used up its share of an ingester's memory.
     ///
     /// The ingester as a whole is not out of memory in this case. Ingesters of all versions use the same phrase.
     package static let shareOfMemory = "its share of ingester.maxMemory"

@@ -15,7 +15,7 @@ public struct ReplicaRead: Sendable, Equatable {
         case labelValues(String)
     }
 
-    /// Selects which series are sent in full, in addition to their digests.
+    /// Selects which series are sent in full, in addition to their digests (see ``SeriesDigests``).
     public enum Detail: Sendable, Equatable {
         case all
         case digestsOnly
@@ -53,14 +53,16 @@ extension ReplicaRead {
 public enum ReplicaReadEnd: Sendable, Equatable {
     /// The ingester does not support this call, or not for these series; the caller has to use the other read methods.
     case unsupported
-    /// - Parameter hasFlushedLately: Whether samples of the tenant may have left memory within
-    ///   ``ReplicaRead/flushNoticeTime`` before the last piece was made.
+    /// The ingester has sent all pieces.
+    ///
+    /// - Parameter hasFlushedLately: Whether a recent flush may have removed samples of the tenant from memory. A flush
+    ///   is recent if it happened at most ``ReplicaRead/flushNoticeTime`` before the end of the read.
     case complete(hasFlushedLately: Bool)
 }
 
 /// A part of the answer to a ``ReplicaRead``.
 public enum ReplicaPiece: Sendable, Equatable {
-    /// Digests of some series, and packed series.
+    /// Digests of some series, and the full data of some series, which need not be the same ones.
     ///
     /// The series that belongs to a digest may arrive in this piece or in a later piece. A series may arrive more than
     /// once.
@@ -82,7 +84,9 @@ public enum ReplicaPiece: Sendable, Equatable {
     }
 }
 
-/// Digests of a replica's series, 24 bytes for each series.
+/// The digests of a replica's series, by which a querier compares replicas without fetching all their chunks.
+///
+/// A digest consists of the fingerprint and a checksum of one series, and takes 24 bytes.
 public struct SeriesDigests: Sendable, Equatable {
     public var fingerprints: [Fingerprint]
     /// For each series, a hash of its fingerprint and of the bytes of its chunks.
@@ -113,7 +117,7 @@ public struct NewestSamples: Sendable, Equatable {
     public var fingerprints: [Fingerprint] = []
     /// The timestamp of each series' newest sample, in milliseconds.
     public var times: [Int64] = []
-    /// For each series, its index in ``labels``, or ``stale``.
+    /// For each series, the index of its group in ``labels``, or ``stale``.
     public var groups: [UInt32] = []
 
     public init() {}

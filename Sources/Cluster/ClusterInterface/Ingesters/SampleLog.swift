@@ -56,9 +56,9 @@ public protocol SampleLog: Sendable {
     ///
     /// It does nothing if the log has not failed.
     ///
-    /// Call it only when everything in memory is flushed. Otherwise a head may hold samples that are in no log record.
-    /// When the client resends these samples, the head would treat them as already stored and acknowledge them,
-    /// although they are not durable.
+    /// Call it only when everything in memory is flushed. After a failure, a head may hold samples that are in no log
+    /// record. If these samples were still in the head when the client resends them, the head would acknowledge them as
+    /// already stored, although they are not durable.
     ///
     /// - Throws: If the log is closed, if the old segments cannot be deleted, or if the new segment cannot be started.
     ///   The log then still accepts no records, but the old segments may already be gone.

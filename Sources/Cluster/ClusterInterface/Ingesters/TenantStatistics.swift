@@ -43,7 +43,8 @@ public struct ClusterStatistics: Sendable, Equatable {
     public var tenants: [TenantStatistics]
     /// The sorted names of the ingesters that did not answer, and whose statistics are therefore not included.
     public var missing: [String]
-    /// Whether the ingesters that have answered hold a copy of every series.
+    /// Whether the ingesters that have answered hold a copy of every series, so that no tenant is missing from
+    /// ``tenants``.
     package var hasAllTenants = true
 
     public init(tenants: [TenantStatistics], missing: [String] = []) {

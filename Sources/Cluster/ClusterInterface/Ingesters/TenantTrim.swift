@@ -1,8 +1,8 @@
-/// The first log segments whose records one tenant still needs.
+/// The oldest log segments whose records one tenant still needs.
 ///
 /// A segment stays on disk as long as any tenant needs it, so it may contain samples that were flushed and then
-/// deleted. A replay skips this tenant's records in all earlier segments. So deleted samples do not come back, even if
-/// the later records that mark them as flushed are damaged.
+/// deleted. A replay skips this tenant's records in the segments before the ones given here. So deleted samples do not
+/// come back, even if the later records that mark them as flushed are damaged.
 public struct TenantTrim: Sendable, Equatable {
     /// The first segment needed for samples; all samples in earlier segments are in blocks.
     public var samples: UInt64

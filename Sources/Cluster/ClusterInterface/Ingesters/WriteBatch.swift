@@ -28,7 +28,7 @@ public struct WriteBatch: Sendable, Equatable {
     public var exemplarEnds: [UInt32] = []
     /// Exemplars of one row are in the order in which the client sent them.
     public var exemplars: [Exemplar] = []
-    /// Metadata of metrics that this ingester owns on the ring; independent of the rows.
+    /// The metadata of the metrics that the ring assigns to this ingester; it does not belong to any row.
     public var metadata: [MetricMetadata] = []
     /// Whether a client sent the samples; false if Engram produced them itself, such as the results of rules.
     public var isFromClient = true
@@ -110,7 +110,8 @@ public struct WriteBatch: Sendable, Equatable {
 
 /// An ingester's response to a write.
 ///
-/// Everything not listed here is on stable storage, or as durable as `ingester.walSync` makes it.
+/// Every entry of the batch that the response does not list is on stable storage, or as durable as `ingester.walSync`
+/// makes it.
 public struct WriteAnswer: Sendable, Equatable {
     /// The rows that came without a key although the ingester does not know their series.
     ///
@@ -136,7 +137,7 @@ public struct WriteAnswer: Sendable, Equatable {
     public struct Refusal: Sendable, Equatable {
         /// The row of the batch that the refused entry belongs to; ``noRow`` for metadata.
         public var row: UInt32
-        /// The sample's number in the batch, see ``WriteBatch``.
+        /// The number of the refused entry in the batch; ``WriteBatch`` describes the numbering.
         public var sample: UInt32
         public var reason: RefusalReason
 
@@ -170,7 +171,7 @@ public enum RefusalReason: String, Sendable, CaseIterable {
     case perTenantSeriesLimit = "per_user_series_limit"
     /// The series is new, and its metric has reached its limit of series.
     case perMetricSeriesLimit = "per_metric_series_limit"
-    /// The series is new, and one of its label sets has reached its limit of series.
+    /// The series is new, and matches a label set that has reached its limit of series; see ``LabelSetLimits``.
     case perLabelSetSeriesLimit = "per_labelset_series_limit"
     /// The metric is new, and the tenant has reached its limit of metrics with metadata.
     case perTenantMetadataLimit = "per_user_metadata_limit"

@@ -8,8 +8,9 @@ package struct ExpiredSeries: Sendable {
     private let isExpired: [Bool]
 
     init(rules: [RetentionRule], isExpired: [Bool]) {
-        // Drop the rules at the end of the list whose outcome equals that for series without a rule. They do not change
-        // which series are expired, so they must not change ``digest``.
+        // The first matching rule decides, and `rest` applies to series that match no rule. So trailing rules with the
+        // same outcome as `rest` do not change which series are expired. Drop these rules, so that they do not change
+        // ``digest`` either.
         let rest = isExpired[rules.count]
         let count = (isExpired.lastIndex { $0 != rest } ?? -1) + 1
         self.rules = rules[..<count]

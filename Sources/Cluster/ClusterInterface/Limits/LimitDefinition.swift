@@ -33,15 +33,15 @@ public struct LimitDefinition: Sendable {
         case queryRejection(Property<QueryRejection>)
     }
 
-    /// What 0 means in Cortex, if it means something else here.
+    /// Describes how the value 0 of a limit differs in meaning between Engram and Cortex.
     public struct CortexZero: Sendable {
         /// The meaning of 0 in Engram, as a phrase that follows the word "means".
         public let here: String
         /// The meaning of 0 in Cortex, in the same form.
         public let inCortex: String
-        /// The name of the limit to turn on to get Cortex's behaviour for 0.
+        /// The name of a Boolean limit that, if set to true, makes Engram behave as Cortex does for 0.
         ///
-        /// If it is nil, the user has to omit this limit from the file to get that behaviour.
+        /// If it is nil, the user gets that behaviour by removing the line with the 0 from the configuration.
         public let instead: String?
     }
 

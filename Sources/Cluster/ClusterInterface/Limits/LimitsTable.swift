@@ -40,7 +40,7 @@ public final class LimitsTable: Sendable {
 
     package var overrides: [TenantID: TenantLimits] { snapshot.withLock { $0.overrides } }
 
-    /// Calls the body before each change.
+    /// Registers `body` to be called before each change of the limits.
     public func observe(_ body: @escaping @Sendable (Change) -> Void) {
         observers.withLock { $0.append(body) }
     }

@@ -49,7 +49,7 @@ public struct QueryRule: Sendable, Equatable {
         case slow
     }
 
-    /// The kinds of queries, by the last part of their path.
+    /// The kinds of queries, named after the API endpoints that serve them.
     public enum Kind: String, Sendable, CaseIterable {
         case instant = "query"
         case range = "query_range"
@@ -137,7 +137,8 @@ public struct SearchPattern: Sendable, Equatable {
     private let expression: RegularExpression
 
     public init(_ pattern: String) throws(RegularExpressionError) {
-        // Validate the pattern by itself, because the wrapping group could balance its unmatched parentheses.
+        // The pattern is wrapped in a group below. Validate it on its own first, because the group's parentheses could
+        // make an invalid pattern such as `a)(b` valid.
         _ = try RegularExpression(pattern)
         self.pattern = pattern
         expression = try RegularExpression(".*(?:\(pattern)).*")

@@ -22,12 +22,13 @@ package struct RetentionCutoffs: Sendable {
 
     package func time(of labels: Labels) -> Int64 { times[rule(of: labels)] }
 
-    /// The series whose samples before `end` have all expired.
+    /// The series for which the cutoff is at or after `end`, so that all their samples before `end` have expired.
     package func expired(before end: Int64) -> ExpiredSeries {
         ExpiredSeries(rules: rules, isExpired: times.map { $0 > .min && $0 >= end })
     }
 
-    /// The series whose samples up to and including `time` have all expired.
+    /// The series for which the cutoff is after `time`, so that all their samples up to and including `time` have
+    /// expired.
     package func expired(at time: Int64) -> ExpiredSeries {
         ExpiredSeries(rules: rules, isExpired: times.map { $0 > time })
     }
@@ -42,7 +43,8 @@ package struct RetentionCutoffs: Sendable {
         return zip([range.start] + inner, inner + [range.end]).map(TimeRange.init)
     }
 
-    /// The cutoffs for the series of a selector, without the rules that cannot apply to any of them.
+    /// Returns a copy for the series that match `selector`, which omits the rules that cannot apply to any of these
+    /// series.
     package func narrowed(to selector: [LabelMatcher]) -> RetentionCutoffs {
         var kept: [Int] = []
         var last = rules.count

@@ -9,7 +9,7 @@ package struct RetentionHistory: Sendable {
     package struct Entry: Sendable, Equatable {
         /// See ``RetentionPolicy/text``.
         package var text: String
-        /// When a compactor first saw a different policy, by the store's clock; nil if none has yet.
+        /// When a compactor first saw that another policy had replaced this one, by the store's clock; nil until then.
         package var replacedAt: Int64?
 
         package init(text: String, replacedAt: Int64? = nil) {
@@ -45,7 +45,7 @@ package struct RetentionHistory: Sendable {
         (entries.last?.text ?? RetentionPolicy.forever.text).hasSameBytes(as: policy.text)
     }
 
-    /// Whether another policy replaced `policy` less than its ``RetentionPolicy/changeDelay`` ago.
+    /// Whether `policy` was replaced recently, that is, less than its ``RetentionPolicy/changeDelay`` ago.
     package func hasReplaced(_ policy: RetentionPolicy) -> Bool {
         entries.contains { entry in
             entry.text.hasSameBytes(as: policy.text)

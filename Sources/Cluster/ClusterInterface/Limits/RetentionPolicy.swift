@@ -64,7 +64,7 @@ package struct RetentionPolicy: Sendable, Equatable {
 
     /// Whether this policy may keep some series for a shorter time than `other` does.
     ///
-    /// Different selectors are assumed to have series in common.
+    /// To be safe, the check assumes that any two different selectors may match the same series.
     package func mayRemoveMore(than other: RetentionPolicy) -> Bool {
         let (own, others) = (decisions, other.decisions)
         return own.enumerated().contains { index, new in

@@ -19,9 +19,9 @@ public struct RingShare: Sendable, Equatable {
         self.zoneCount = zoneCount
     }
 
-    /// The share of an ingester in a tenant's shard.
+    /// Returns the share that an ingester holds if the tenant's series are spread over a shard only.
     ///
-    /// - Parameter size: The size of the shard; 0 is all ingesters.
+    /// - Parameter size: The number of ingesters in the tenant's shard; 0 means all ingesters.
     public func inShard(size: Int) -> RingShare {
         guard size > 0 else { return self }
         let count = ShuffleShard.count(

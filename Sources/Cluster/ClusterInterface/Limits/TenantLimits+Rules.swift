@@ -1,5 +1,5 @@
 extension TenantLimits {
-    /// The limits on rules that the tenant sets over HTTP.
+    /// The limits on a tenant's recording and alerting rules.
     static let ruleLimits: [LimitDefinition] = [
         LimitDefinition(
             "maxRuleGroups",

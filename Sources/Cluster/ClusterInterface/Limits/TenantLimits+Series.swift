@@ -1,5 +1,5 @@
 extension TenantLimits {
-    /// How many series there may be, which ingesters have them, and how their labels are changed.
+    /// The limits that control the number of series, their placement on ingesters, and their relabelling.
     static let seriesLimits: [LimitDefinition] = [
         LimitDefinition(
             "maxSeries",

@@ -3,7 +3,7 @@ public import MetricsModel
 /// All limits of one tenant, such as those on writes, queries, rules and retention.
 ///
 /// To add a limit, write a property with its default here, and an entry in one of the lists that make up
-/// ``definitions``. Then apply it where it belongs.
+/// ``definitions``. Then enforce the limit in the role that needs it.
 public struct TenantLimits: Sendable, Equatable {
     /// The maximum number of labels per series, `__name__` included.
     public var maxLabelNamesPerSeries = 60
@@ -19,7 +19,7 @@ public struct TenantLimits: Sendable, Equatable {
     public var maxSampleAgeMilliseconds: Int64 = 0
     /// Samples further in the future than this are refused.
     public var creationGracePeriodMilliseconds: Int64 = 600_000
-    /// Names of the feature flags of PromQL that are on, each once.
+    /// The names of the enabled PromQL feature flags, without duplicates.
     public var promqlFeatures: [String] = []
     /// How long samples are kept; 0 keeps them for ever.
     public var retentionMilliseconds: Int64 = 0
@@ -45,7 +45,7 @@ public struct TenantLimits: Sendable, Equatable {
     public var maxOutstandingRequestsPerTenant = 200
     /// Queries that are refused or slowed down.
     public var queryRejection = QueryRejection()
-    /// Whether all queries are refused, those of the tenant's rules too.
+    /// Whether all queries are refused, including those of the tenant's rules.
     public var blockReads = false
     /// Whether Engram records traffic metrics for the tenant's Istio mesh, and alerts on failing and slow workloads.
     package var recordServices = false

@@ -47,7 +47,8 @@ public struct AccessTokenDefinition: Sendable, Equatable, Codable {
     public var tenants: [TenantID]?
     /// The names of the token's scopes, which must not contain line breaks.
     public var scopes: [String]
-    /// Reads return only series that match this PromQL selector; all series if it is empty.
+    /// The PromQL selector that restricts reads with this token to the matching series; empty if reads are
+    /// unrestricted.
     public var selector: String
     /// The purpose of the token, as given by its creator.
     public var comment: String

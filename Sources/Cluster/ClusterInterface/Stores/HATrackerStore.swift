@@ -30,11 +30,14 @@ public struct HAElectionRow: Sendable, Equatable, Codable {
     public var replica: String
     /// The row's version, greater than the version of every row written before.
     public var version: Int64
-    /// The time up to which samples belong to the previously elected replica, in milliseconds.
+    /// The boundary between the samples of the previously elected replica and those of this replica, in milliseconds.
     ///
-    /// It is `Int64.min` if no replica was elected before.
+    /// Only samples after this timestamp are accepted from this replica. It is `Int64.min` if no replica was elected
+    /// before.
     public var startTime: Int64
-    /// The timestamp of the replica's newest sample in milliseconds, capped at the time of its arrival.
+    /// The timestamp of the replica's newest sample, in milliseconds.
+    ///
+    /// For a sample with a timestamp in the future, the time of its arrival is used instead.
     public var newestSample: Int64
     /// The time from the replica's last write until the row was read, in milliseconds; not negative.
     public var receivedAge: Int64

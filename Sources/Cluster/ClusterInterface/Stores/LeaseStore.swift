@@ -18,9 +18,10 @@ public protocol LeaseStore: Sendable {
         lasting: Duration
     ) async throws -> Lease?
 
-    /// Extends a lease, counted from now.
+    /// Extends a lease, so that it expires `lasting` from now.
     ///
-    /// - Throws: ``StoreError/leaseLost(_:)`` if another process has acquired it since, or it was released.
+    /// - Throws: ``StoreError/leaseLost(_:)`` if another process has acquired the lease in the meantime, or if it was
+    ///   released.
     func renewLease(_ lease: Lease, lasting: Duration) async throws
 
     /// Releases a lease; a lease that is already lost is not an error.

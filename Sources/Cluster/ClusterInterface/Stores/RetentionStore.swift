@@ -45,7 +45,7 @@ package protocol RetentionStore: Sendable {
         limit: Int
     ) async throws -> [BlockRecord]
 
-    /// Marks blocks with the digest of a set of expired series, to record that they contain none of these series.
+    /// Marks blocks with the digest of a set of expired series, to record that the blocks contain none of these series.
     ///
     /// See ``ExpiredSeries/digest``. The call needs no lease, because blocks never change and so the mark stays true.
     func mark(_ blocks: [BlockID], of tenant: TenantID, with digest: Int64) async throws
@@ -55,9 +55,9 @@ package protocol RetentionStore: Sendable {
     /// Blocks without a mark are omitted.
     func marks(of tenant: TenantID, overlapping range: TimeRange) async throws -> [BlockID: Int64]
 
-    /// The storage usage per tenant of the live blocks whose first sample is in a range, ordered by tenant.
+    /// One page of each tenant's storage usage, ordered by tenant.
     ///
-    /// Tenants without such blocks are omitted.
+    /// Only live blocks whose first sample is in the range are counted. Tenants without such blocks are omitted.
     ///
     /// - Parameters:
     ///   - last: The last tenant of the previous page; nil for the first page.

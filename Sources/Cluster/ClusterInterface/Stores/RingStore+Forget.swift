@@ -25,8 +25,8 @@ extension RingStore {
 
     /// Removes a dead ingester from the ring.
     ///
-    /// If the removal may lose all acknowledged copies of some samples, `onLoss` is called first with the affected
-    /// period.
+    /// If the removal may lose every copy of some acknowledged samples, `onLoss` is called before the removal, with the
+    /// period in which these samples arrived.
     public func forget(
         _ instance: String,
         heartbeatTimeout: Int64,
