@@ -140,11 +140,13 @@ public struct SampledSeries: Sendable {
 
 /// The outcome of a write that reached its quorum.
 public struct SampleWriteAnswer: Sendable, Equatable {
-    /// The number of samples that a quorum has, including those that it already had.
+    /// The number of samples that a quorum of ingesters holds, including samples that the ingesters held before this
+    /// write.
     public var writtenCount: Int
     /// The number of samples that were refused permanently.
     public var refusedCount: Int
-    /// The number of refused samples whose series already has another sample at the same or a later timestamp.
+    /// The number of samples that were refused because their series already has another sample at the same or a later
+    /// timestamp.
     public var conflictCount = 0
     /// A text that describes the first refusal with its series, and counts the refusals by reason; nil if nothing was
     /// refused.

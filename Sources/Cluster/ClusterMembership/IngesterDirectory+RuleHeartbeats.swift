@@ -1,7 +1,8 @@
 package import ClusterInterface
 
 extension IngesterDirectory {
-    /// Sends a rule-evaluating process's heartbeat to a few ingesters, and returns all heartbeats that they hold.
+    /// Sends the heartbeat of a process that evaluates rules to a few ingesters, and returns all heartbeats that these
+    /// ingesters hold.
     ///
     /// All processes choose the same ingesters: the first two by name in each of the first five failure domains.
     package func ruleHeartbeats(adding own: String, clock: any ProcessClock) async -> [String] {

@@ -7,7 +7,8 @@ extension IngesterDirectory {
     ///
     /// - Parameter ring: The store from which the current ring is read, because this directory may have an outdated
     ///   copy.
-    /// - Throws: If an ingester cannot be asked or does not flush, because it may still have samples.
+    /// - Throws: If an ingester cannot be reached or does not flush, because that ingester may still hold unflushed
+    ///   samples.
     package func storeSamples(of tenant: TenantID, on ring: any RingStore) async throws {
         let known = readers()
         let readers = readers(of: tenant)

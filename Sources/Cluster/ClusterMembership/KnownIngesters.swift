@@ -14,7 +14,7 @@ package struct KnownIngesters: Sendable, Equatable {
         var lastEpoch: Int64
         /// A lower bound on the time of the first registration, in milliseconds since the Unix epoch.
         var joinedAt: Int64
-        /// When the last registration was first seen.
+        /// The time at which this process first saw the registration with ``lastEpoch``.
         var seenAt: Int64
 
         /// Whether the database has assigned ``lastEpoch`` a second time, to a process with another disk.
@@ -55,7 +55,11 @@ package struct KnownIngesters: Sendable, Equatable {
 
     package var instances: [String] { entries.keys.sorted() }
 
-    /// Processes a snapshot of the ring, read at a time in milliseconds since the Unix epoch.
+    /// Records the new registrations in a snapshot of the ring.
+    ///
+    /// - Parameters:
+    ///   - members: The members of the ring.
+    ///   - wallClock: The time at which the ring was read, in milliseconds since the Unix epoch.
     package mutating func take(_ members: [RingMember], at wallClock: Int64) {
         for member in members
         where member.mayHoldSamples && member.epoch > entries[member.instance]?.lastEpoch ?? 0 {
@@ -99,9 +103,11 @@ package struct KnownIngesters: Sendable, Equatable {
         }
     }
 
-    /// Updates the entries whose epoch the database has reused, so that their loss is not reported again.
+    /// Updates the entries whose epoch the database has reused, so that the same lost registrations are not reported
+    /// again.
     ///
-    /// Call it after the database has recorded the result of ``lost(epochs:members:)``, and pass the same `members`.
+    /// Call this method after the database has recorded the result of ``lost(epochs:members:)``, and pass the same
+    /// `members`.
     package mutating func noteListed(_ members: [RingMember]) {
         for row in members where entries[row.instance]?.isReused(by: row) == true {
             entries[row.instance]?.logID = row.logID

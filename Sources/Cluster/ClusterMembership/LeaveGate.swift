@@ -28,10 +28,10 @@ package struct LeaveGate: Sendable {
     /// The number of missed heartbeats after which a member no longer counts as available.
     private static let missedHeartbeats = 3
 
-    /// Returns nil if ``MembershipSettings/leaveTimeout`` is zero.
+    /// Creates a gate, or returns nil if ``MembershipSettings/leaveTimeout`` is zero.
     ///
-    /// - Parameter hasClients: Whether a distributor or a querier runs; if none does, the whole cluster is shutting
-    ///   down, and the ingester leaves at once.
+    /// - Parameter hasClients: Returns whether any distributor or querier is running. If none is, the whole cluster is
+    ///   shutting down, and the ingester leaves at once.
     package init?(
         instance: String,
         settings: MembershipSettings,

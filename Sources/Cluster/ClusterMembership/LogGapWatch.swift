@@ -11,7 +11,7 @@ package final class LogGapWatch: CallAdmission {
     package enum Event: Sendable {
         /// The log has become complete or incomplete, and the caller has to record that on the disk.
         case logChanged(isComplete: Bool)
-        /// The ingester lacks samples that it accepted in this time range.
+        /// The log has a gap: the ingester has lost samples that it had accepted during this time range.
         case gapOpened(TimeRange)
         /// The gap is closed, because the other ingesters have flushed their copies of the missing samples.
         case gapClosed
@@ -24,13 +24,13 @@ package final class LogGapWatch: CallAdmission {
         var repair: GapRepair
         var identity: IngesterIdentity
         var claim: NameClaim
-        /// The row of the ingester in the last known ring.
+        /// This ingester's row in the last known ring.
         var row: RingMember?
     }
 
     private let state: Mutex<State>
     private let logStamp: @Sendable () -> Int64
-    /// The uptime at which the process has opened the log.
+    /// The uptime at which the process opened the log.
     private let openedAt: Int64
     private let writeMargin: Int64
     private let settings: SharedSettings
@@ -85,10 +85,12 @@ package final class LogGapWatch: CallAdmission {
 
     package var identity: IngesterIdentity { state.withLock { $0.identity } }
 
-    /// Whether the log has been compared with the ring row that this ingester's previous process left.
+    /// Whether the log has been compared with the ring row that was written by this ingester's previous process.
     package var knowsPredecessor: Bool { state.withLock { $0.repair.knowsPredecessor } }
 
-    /// Whether another live process is registered under this instance name, so that this process has no row to remove.
+    /// Whether another live process is registered under this instance name.
+    ///
+    /// In that case, the ring row belongs to the other process, and this process must not remove it.
     var waitsForName: Bool {
         state.withLock { !$0.repair.knowsPredecessor && $0.claim.isHolderAlive }
     }

@@ -37,7 +37,8 @@ package final class MemberControl: Sendable {
 
     /// Makes the ingester leave the ring.
     ///
-    /// - Returns: true once everything is stored and the ingester has left the ring; false if it ended before that.
+    /// - Returns: true once all samples are flushed and the ingester has left the ring; false if the ingester stopped
+    ///   before that.
     package func leave() async -> Bool {
         await withCheckedContinuation { continuation in
             let hasLeft = state.withLock { state in
@@ -49,9 +50,11 @@ package final class MemberControl: Sendable {
         }
     }
 
-    /// Call this when the ingester's life on the ring ends; only the first call counts.
+    /// Records that the ingester's lifecycle has ended, and resumes the callers that wait in ``leave()``.
     ///
-    /// - Parameter hasLeft: Whether everything is stored and the ingester has left the ring.
+    /// Only the first call has an effect.
+    ///
+    /// - Parameter hasLeft: Whether all samples are flushed and the ingester has left the ring.
     func noteEnd(hasLeft: Bool) {
         let (waiters, hasLeft) = state.withLock { state in
             let end = state.hasLeft ?? hasLeft

@@ -93,9 +93,9 @@ package final class MemberLifecycle: Sendable {
         feed.yield(.event(.started))
     }
 
-    /// Makes the ingester store everything and leave the ring.
+    /// Makes the ingester flush all samples and leave the ring.
     ///
-    /// An ingester that still replays its log ends at once, and keeps the log for the next start.
+    /// An ingester that is still replaying its log stops at once, and keeps the log for the next start.
     package func stop() { feed.yield(.event(.stopRequested)) }
 
     /// Registers the ingester, and returns when it has left the ring or another process has taken over its identity.
@@ -189,7 +189,7 @@ package final class MemberLifecycle: Sendable {
         where runState.membership.phase == .unregistering
             && (!runState.needsStore || gaps.waitsForName)
             && !control.wantsStop:
-            // A stopping ingester with nothing to flush does not wait for an unavailable store to remove its row. The
+            // A stopping ingester with nothing to flush gives up removing its ring row if the store is unavailable. The
             // row, if there is one, stays on the ring as it would after a crash.
             runState.passage = .before
             return [.unregistered]
@@ -210,7 +210,8 @@ package final class MemberLifecycle: Sendable {
                 runState.knownAt = .max
                 participant.noteKnown()
             }
-            // Report the wanted mode on every tick; ``RingMembership`` ignores the event if the mode is unchanged.
+            // Report on every tick whether the ingester should be read-only; ``RingMembership`` ignores the event if
+            // the value is unchanged.
             var events = [
                 RingMembership.Event.readOnlyRequested(
                     participant.cannotWrite || control.wantsReadOnly

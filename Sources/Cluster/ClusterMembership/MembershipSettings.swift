@@ -3,7 +3,7 @@ package import HashRing
 
 /// Settings of the ring, which must be the same in every process of a cluster.
 package struct MembershipSettings: Sendable {
-    /// Copies of each series.
+    /// The number of ingesters that get a copy of each series.
     package var replicationFactor = 3
     /// Time between two heartbeats of a member.
     package var heartbeatInterval = Duration.seconds(5)

@@ -8,7 +8,7 @@ package import HashRing
 package struct ObservedRing: Sendable {
     /// The changes to the ring since the last read.
     package struct Changes: Sendable {
-        /// Whether series go to other members than before, or to other addresses.
+        /// Whether writes of series are routed to different members or addresses than before.
         package var movesSeries: Bool
         /// Dead members that can be removed from the ring, because all their samples are in blocks.
         package var forgettable: [RingMember]
@@ -22,7 +22,8 @@ package struct ObservedRing: Sendable {
             ShownMember($0, isSilent: silence.silence(of: $0) > heartbeatTimeout)
         }
     }
-    /// The ring, in which only members that accept writes and have sent a recent heartbeat get series.
+    /// The hash ring that routes writes; it assigns series only to members that accept writes and have sent a recent
+    /// heartbeat.
     package private(set) var ring = HashRing(members: [], isHealthy: { _ in false })
     /// The members that queries have to ask; nil before the first read.
     private(set) var readers: RingReaders?
@@ -90,8 +91,8 @@ package struct ObservedRing: Sendable {
         let former = ring
         self.members = members
         silence.update(members, at: uptime)
-        // A leaving or read-only member stays in its tenant shards until queriers know its replacement. Like a dead
-        // member, it keeps its place in the shards but gets no writes.
+        // A leaving or read-only member stays in its tenant shards until queriers know which member replaces it. Like a
+        // dead member, it keeps its place in the shards but gets no writes.
         let held = handover.update(members, byZone: zones.countsByZone, at: uptime)
         var placed = members
         for index in placed.indices where held.contains(placed[index].instance) {
@@ -148,7 +149,7 @@ package struct ObservedRing: Sendable {
         )
     }
 
-    /// The share of all series that each member has, among those that accept writes.
+    /// The share of all series that one member receives, computed from the members that accept writes.
     package var share: RingShare {
         let writers = zip(ring.members, ring.isHealthy).filter(\.1).map(\.0)
         return RingShare(

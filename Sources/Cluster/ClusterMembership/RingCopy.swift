@@ -1,7 +1,9 @@
 internal import ClusterInterface
 internal import HashRing
 
-/// A copy of the ring saved for the next run of the process; it omits the members' ages, so it rarely changes.
+/// A copy of the ring that is saved for the next run of the process.
+///
+/// The copy omits the members' ages, such as the heartbeat age, so that it rarely changes.
 struct RingCopy: Codable, Equatable {
     private struct Member: Codable, Equatable {
         let instance: String
@@ -23,7 +25,7 @@ struct RingCopy: Codable, Equatable {
     let settings: SharedSettings
     /// See `ReadSet.knownSince`.
     let lastDeparture: Int64
-    /// See `ZoneHistory.countsByZone`; nil in the copies of earlier versions.
+    /// See `ZoneHistory.countsByZone`; nil if an earlier version of Engram saved the copy.
     let countsByZone: Bool?
 
     init(_ ring: ObservedRing, settings: SharedSettings) {

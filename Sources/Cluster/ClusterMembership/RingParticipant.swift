@@ -13,7 +13,8 @@ package protocol RingParticipant: Sendable {
 
     /// Sets which requests are accepted from now on.
     ///
-    /// - Parameter phase: The ingester's lifecycle phase, which is shown to operators as the reason.
+    /// - Parameter phase: The ingester's lifecycle phase, which is shown to operators as the reason why requests are
+    ///   refused.
     func serve(reads: Bool, writes: Bool, phase: RingMembership.Phase)
 
     /// Called once, when all processes have had time to learn that the ingester has started.

@@ -9,7 +9,8 @@ internal import Synchronization
 package final class RingWatch: IngesterDirectory {
     /// Something that has happened, for logs, metrics and the code that writes to ingesters.
     package enum Event: Sendable {
-        /// The ring was read. `movesSeries` says whether series go to other members or addresses from now on.
+        /// The ring was read; `movesSeries` says whether writes are routed to different members or addresses from now
+        /// on.
         case read(ObservedRing, movesSeries: Bool)
         /// The store did not answer. `isKnown` says whether there is an earlier copy to use.
         case readingFailed(any Error, isKnown: Bool)
@@ -32,9 +33,9 @@ package final class RingWatch: IngesterDirectory {
 
     private struct Work {
         var observed: ObservedRing
-        /// The number of reads that were begun.
+        /// The number of reads of the ring that have been started; it gives each read its sequence number.
         var begunReadings = 0
-        /// The sequence number of the read that ``observed`` is from.
+        /// The sequence number of the read whose result is in ``observed``.
         var takenReading = 0
         /// The uptime at which the read numbered ``takenReading`` began; nil before the first read.
         var begunAt: Int64?
@@ -124,7 +125,8 @@ package final class RingWatch: IngesterDirectory {
 
     /// Reads the ring until the task is cancelled, or until there is a ``conflict``.
     package func run() async {
-        // Without the limits, series would go to ingesters outside of their tenant's shard.
+        // Wait for the tenants' limits, which contain the shard sizes. Without them, series would go to ingesters
+        // outside their tenant's shard.
         while !shards.areUsable {
             guard (try? await clock.sleep(Self.limitsPause)) != nil else { return }
         }
@@ -172,7 +174,8 @@ package final class RingWatch: IngesterDirectory {
 
     package func refreshNow() async throws { _ = try await read() }
 
-    /// Reads all rows, for a page that shows the exact ages of each member.
+    /// Reads all rows of the ring instead of only the changed rows, so that a status page can show each member's exact
+    /// heartbeat age.
     package func refreshAll() async throws { _ = try await read(isWhole: true) }
 
     private func poll() async {
@@ -195,8 +198,8 @@ package final class RingWatch: IngesterDirectory {
         }
         let begunAt = clock.uptime
         // On the first read of the ring, fetch the departed members both before and after the current members, because
-        // a member may leave or return between the calls. Later reads skip this extra call, because it doubles the wait
-        // during an outage of the store.
+        // a member may leave or return between the calls. Later reads skip the fetch before, because it would double
+        // the wait during an outage of the store.
         let departedBefore = copy == nil ? await departedMembers() : []
         let members = try await members(since: isWhole ? nil : copy)
         try checkSettings(against: members)
@@ -256,7 +259,7 @@ package final class RingWatch: IngesterDirectory {
         }
     }
 
-    /// Reads only what has changed since an earlier read, if that is possible.
+    /// Returns all members, fetching only the changes since the earlier read `copy` if that is possible.
     private func members(
         since copy: (members: [RingMember], begunAt: Int64)?
     ) async throws -> [RingMember] {
@@ -296,7 +299,7 @@ package final class RingWatch: IngesterDirectory {
             readers: observed.readers,
             readAt: uptime - age.milliseconds
         )
-        // The old ring is freed after the lock is released.
+        // Return the old snapshot from the closure, so that its memory is freed after the lock is released.
         _ = known.withLock { known in
             let old = known
             known = new

@@ -1,10 +1,11 @@
 /// Decides when a process may write, and how long its queries may rely on tenant shards.
 ///
 /// Once per interval, in a *round*, the process compares its shard sizes with those of the other processes. Its queries
-/// rely on the result for two intervals. If no new round succeeds in that time, they go to all ingesters.
+/// rely on the result for two intervals. If no new round succeeds in that time, its queries go to all ingesters.
 ///
-/// A process whose sizes differ from the others' waits two intervals before it writes. By then, every querier has
-/// either noticed the difference or lacks a valid comparison, and in both cases it queries all ingesters.
+/// A process whose sizes differ from those of the other processes waits two intervals before it writes. By then, every
+/// querier either has noticed the difference or has only an expired comparison. In both cases the querier asks all
+/// ingesters.
 package struct ShardRounds {
     /// The number of rounds for which a process's ``TenantShards/digest`` stays in the store.
     package static let leaseRounds = 8
@@ -15,7 +16,7 @@ package struct ShardRounds {
     package private(set) var mayWrite = false
     /// The uptime until which queries may rely on tenant shards.
     ///
-    /// If another process begins to write with different shard sizes before then, this process will already know about
+    /// Until then, no other process can begin to write with different shard sizes without this process knowing about
     /// it.
     package private(set) var trustedUntil = Int64.min
     /// Milliseconds between two rounds.

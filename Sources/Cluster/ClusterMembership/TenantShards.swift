@@ -14,7 +14,7 @@ package final class TenantShards: Sendable {
     private let sizes = Mutex(ShardSizes())
     /// The uptime at which each ``digest`` was last seen: in this process (`own`), or only in others (`foreign`).
     private let digests = Mutex((own: [String: Int64](), foreign: [String: Int64]()))
-    /// The uptime until which the last comparison with other processes holds.
+    /// The uptime at which the last comparison of shard sizes with other processes expires.
     private let trustedUntil = Atomic<Int64>(.max)
     /// Whether other processes may not have noticed this process's shard sizes yet.
     private let areUnannounced = Atomic(false)
@@ -51,7 +51,8 @@ package final class TenantShards: Sendable {
     /// Whether the tenants' limits, which contain the shard sizes, have been read.
     package var areKnown: Bool { isRead() }
 
-    /// Whether writes may use these shard sizes.
+    /// Whether writes may use the shard sizes: the sizes have been read, and other processes have had time to notice
+    /// them.
     package var areUsable: Bool { areKnown && !areUnannounced.load(ordering: .relaxed) }
 
     /// Records whether other processes have had time to notice this process's shard sizes.
@@ -112,8 +113,8 @@ package final class TenantShards: Sendable {
         on ring: HashRing,
         _ lookBack: RingHistory.LookBack
     ) -> [Int]? {
-        // Read the current limit before reading `sizes`. A change of the limit records the former value in `sizes`
-        // before it takes effect, so no size is missed in this order.
+        // Read the current limit before reading `sizes`. When the limit changes, its former value is recorded in
+        // `sizes` before the new value takes effect. Reading in this order therefore misses no size.
         let present = limits.limits(for: tenant).ingestionTenantShardSize
         guard let since = lookBack.since, clock.uptime <= trustedUntil.load(ordering: .relaxed),
             digests.withLock({ $0.foreign.values.allSatisfy { $0 < since } })

@@ -13,7 +13,7 @@ package enum AccessRefusal: Error, Equatable, CustomStringConvertible {
     case unknownProxy
     /// The request has no token, and its mesh identity arrived through a sidecar on a TLS connection.
     ///
-    /// A sidecar passes TLS through unread, so the client itself may have set the identity header.
+    /// A sidecar forwards TLS traffic without reading it, so the client itself may have set the identity header.
     case sidecarWithTLS
     /// The proxy of the mesh does not identify the client.
     case noIdentity
@@ -22,13 +22,13 @@ package enum AccessRefusal: Error, Equatable, CustomStringConvertible {
     case missingScope(Scope)
     /// The request names a tenant that is not the caller's.
     case foreignTenant(TenantID)
-    /// The request must name a tenant, because the caller has several.
+    /// The request names no tenant, although the caller has several tenants and must choose one.
     case unnamedTenant
     /// The route requires access to all tenants, but the caller has access to only some.
     case someTenants
     /// The caller may see only some series, and the route cannot filter by series.
     case partialView
-    /// The access tokens, or the keys for them, are not known yet; a later retry can succeed.
+    /// The access tokens, or the keys that verify JSON Web Tokens, have not been loaded yet; a later retry can succeed.
     case notReady
 
     /// The kinds of refusals that metrics count.

@@ -11,8 +11,9 @@ package struct Caller: Sendable, Equatable {
         /// The name that means ``all`` in a list of tenant names.
         static let allName = "*"
 
-        /// The same tenants without duplicates, which occur if an identity provider shortens two group names to the
-        /// same name.
+        /// The same tenants without duplicates.
+        ///
+        /// Duplicates occur if an identity provider shortens two group names to the same name.
         fileprivate var distinct: Tenants {
             guard case .only(let tenants) = self else { return self }
             var seen: Set<TenantID> = []

@@ -7,7 +7,7 @@ enum DER {
     /// - Parameter bytes: The integer in big-endian order.
     static func integer(_ bytes: some Collection<UInt8>) -> [UInt8] {
         let digits = bytes.drop { $0 == 0 }
-        // The first bit is the sign, so a zero byte is prepended if that bit is set.
+        // The highest bit of the first byte is the sign, so prepend a zero byte if that bit is set.
         let isPositive = digits.first.map { $0 < 0x80 } ?? false
         return element(0x02, (isPositive ? [] : [0]) + digits)
     }

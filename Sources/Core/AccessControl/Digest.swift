@@ -20,7 +20,7 @@ struct Digest: Hashable {
 }
 
 extension String {
-    /// The 16 hexadecimal digits of a number.
+    /// Formats a number as 16 hexadecimal digits, with leading zeros.
     init(hexadecimal word: UInt64) {
         let digits = String(word, radix: 16)
         self = String(repeating: "0", count: 16 - digits.count) + digits

@@ -30,7 +30,7 @@ struct ForwardedCertificate {
         return identities.count == 1 && identities[0].hasPrefix("spiffe://") ? identities[0] : nil
     }
 
-    /// Parses `Key=Value`, where a value with separators is in double quotes.
+    /// Consumes and parses one `Key=Value` field; a value that contains separators is enclosed in double quotes.
     private static func field(_ rest: inout ArraySlice<UInt8>) -> (key: String, value: String)? {
         while skip(" ", &rest) {}
         let key = text(before: "=;,\"", &rest).lowercased()

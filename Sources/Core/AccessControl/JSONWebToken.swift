@@ -6,12 +6,12 @@ internal import JSONCoding
 struct JSONWebToken {
     /// The maximum size of a token in bytes.
     ///
-    /// Tokens with hundreds of groups stay below it.
+    /// It is large enough for tokens that list hundreds of user groups.
     static let maximumSize = 16 << 10
 
     private let algorithm: SignatureAlgorithm
     private let keyID: String?
-    /// The members of the token's second part.
+    /// The claims, which are decoded from the second of the token's three parts.
     private let claims: JSON
     private let signature: [UInt8]
     /// The signed bytes: the encoded header and claims, exactly as they were sent.

@@ -8,7 +8,7 @@ package struct JWTKeySet: Sendable {
         case notJSON(offset: Int)
         /// The JSON has no `keys` array.
         case noKeys
-        /// The set has no public signature key for a supported algorithm.
+        /// None of the set's `count` keys is a public signature key for a supported algorithm.
         case noUsableKey(count: Int)
 
         package var description: String {

@@ -3,9 +3,13 @@ internal import MetricsModel
 
 /// The rules for accepting JSON Web Tokens and for mapping their claims to permissions.
 package struct JWTPolicy: Sendable, Equatable {
-    /// The required value of the `iss` claim, or ``wildcard``; if it is empty, every token is refused.
+    /// The required value of the `iss` claim.
+    ///
+    /// The value ``wildcard`` accepts any issuer. If the value is empty, every token is refused.
     package var issuer = ""
-    /// The accepted values of `aud`; ``wildcard`` accepts any, and while the list is empty, every token is refused.
+    /// The accepted values of the `aud` claim.
+    ///
+    /// The value ``wildcard`` accepts any audience. If the list is empty, every token is refused.
     package var audiences: [String] = []
     /// The claim that lists the tenants; like all claim names here, it is a dot-separated path.
     package var tenantClaim = "tenants"
@@ -14,7 +18,8 @@ package struct JWTPolicy: Sendable, Equatable {
     /// The prefix and suffix around the name of a scope in the ``scopeClaims``.
     package var scopePrefix = ""
     package var scopeSuffix = ""
-    /// The name of the claim whose selector restricts the series that a caller may read; empty if there is none.
+    /// The name of the claim that holds a selector for the series that the caller may read; empty if no such claim is
+    /// configured.
     package var selectorClaim = ""
     /// The scopes that a token gets if it has none of the ``scopeClaims``.
     package var defaultScopes: [Scope] = []
@@ -30,8 +35,8 @@ package struct JWTPolicy: Sendable, Equatable {
 
     /// The refusal for all tokens while the issuer or the audience is not configured; nil if both are set.
     ///
-    /// One key may sign tokens for several issuers and services, so a valid signature does not prove that a token is
-    /// meant for this server (RFC 8725, 3.8 and 3.9).
+    /// Both settings are required because one key may sign tokens for several issuers and services. A valid signature
+    /// alone therefore does not prove that a token is meant for this server (RFC 8725, 3.8 and 3.9).
     package var missingSettings: JWTRefusal? {
         let keys =
             (issuer.isEmpty ? ["auth.jwtIssuer"] : [])

@@ -1,8 +1,8 @@
 /// Why a JSON Web Token is not valid; the description never quotes the token.
 package enum JWTRefusal: Error, Equatable, CustomStringConvertible {
     case tooLong
-    /// This part of the token is malformed, for example because it is not valid Base64URL or lacks the expected JSON
-    /// object.
+    /// The given part of the token is malformed, for example because it is not valid Base64URL or lacks the expected
+    /// JSON object.
     case malformed(Part)
     /// The algorithm is not a supported public-key algorithm.
     case algorithm
@@ -13,7 +13,7 @@ package enum JWTRefusal: Error, Equatable, CustomStringConvertible {
     case wrongSignature
     /// `nbf` is in the future.
     case notYetValid
-    /// The server has no value for these configuration keys, and accepts no token.
+    /// The listed configuration keys are not set, so the server accepts no token.
     case missingSettings([String])
     case wrongIssuer
     case wrongAudience

@@ -1,4 +1,4 @@
-/// Finds out which workload of a service mesh sends a request.
+/// Identifies the workload of a service mesh that sent a request, and determines its permissions.
 package struct MeshAccess: Sendable, Equatable {
     /// The networks of trusted proxies.
     package var proxies: [IPNetwork] = []

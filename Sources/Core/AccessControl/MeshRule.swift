@@ -1,11 +1,12 @@
 internal import MetricsModel
 
-/// The permissions of workloads in a service mesh: `spiffe://cluster.local/ns/team-a/* team-a read write`.
+/// A rule that grants permissions to workloads in a service mesh, such as `spiffe://cluster.local/ns/team-a/* team-a
+/// read write`.
 ///
 /// A rule consists of an identity, tenants separated by `|`, and scopes. The identity may end with the wildcard `/*`.
 ///
 /// One segment of the identity may be the placeholder `{tenant}`. The rule's list of tenants must then be `{tenant}`
-/// too, and a workload gets the tenant that its identity has in that segment.
+/// too, and that segment of a workload's identity names the workload's tenant.
 package struct MeshRule: Sendable, Equatable, CustomStringConvertible {
     package let description: String
     /// The slash-separated segments of the identity.

@@ -2,8 +2,8 @@ internal import CCrypto
 
 /// An access token as clients send it: `engram_ID_SECRET`.
 ///
-/// The ID has 16 hexadecimal digits and the secret has 48. With so many random bits, nobody can find a secret by trying
-/// hashes, so a fast hash is enough.
+/// The ID has 16 hexadecimal digits and the secret has 48. The secret has too many random bits to be recovered from its
+/// stored hash by brute force, so a fast hash function is enough.
 package struct PresentedToken: Sendable {
     /// Names the token in lists and logs; not a secret.
     package let id: String

@@ -12,7 +12,7 @@ enum SignatureAlgorithm: String {
     case es384 = "ES384"
     case es512 = "ES512"
     case edDSA = "EdDSA"
-    /// The newer name for EdDSA with Ed25519, the only EdDSA curve that is supported (RFC 9864).
+    /// The newer name (RFC 9864) for EdDSA with the curve Ed25519, which is the only EdDSA curve that Engram supports.
     case ed25519 = "Ed25519"
 
     /// The kind of key that the algorithm needs.

@@ -26,12 +26,13 @@ public enum BlockFormatError: Error, Equatable, Sendable {
     case damagedValue(BlockLocation, StoredBytesError)
     /// The page of a column was not supplied, or the block has no such column.
     case missingColumn(BlockSection, column: Int)
-    /// The histogram chunks of a row hold `count` fewer histograms than its label table says.
+    /// The histogram chunks of the series in `row` hold `count` fewer histograms than the label table records for that
+    /// series.
     case missingHistograms(row: Int, count: Int)
     /// The caller cancelled reading.
     case cancelled
 
-    /// The field with the error.
+    /// The fields that an ``invalidField(_:_:found:)`` error can name.
     public enum Field: String, Sendable {
         case cardinality
         case chunkCount

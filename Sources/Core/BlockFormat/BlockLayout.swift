@@ -14,7 +14,7 @@ public enum BlockLayout {
     public static let directoryMaximumSize = 64 << 20
     /// The number of samples in a column; only the last column of a series may have fewer.
     public static let samplesPerColumn = 4096
-    /// The maximum number of histograms in a chunk; it has fewer if they have many buckets.
+    /// The maximum number of histograms in a chunk; a chunk holds fewer if the histograms have many buckets.
     public static let histogramsPerChunk = 256
     /// The maximum number of rows of a label table.
     static let rowsPerTable = 4096
@@ -23,7 +23,10 @@ public enum BlockLayout {
 
     /// First bytes of every block.
     static let magic: [UInt8] = [0x45, 0x47, 0x42, 0x4B]
-    /// The header size in bytes: magic, version, three zeros, stored and uncompressed directory size, and checksum.
+    /// The size of the header in bytes.
+    ///
+    /// The header holds the magic bytes, the version, three zero bytes, the directory's stored and uncompressed sizes,
+    /// and the checksum.
     static let headerSize = 24
     /// The number of header bytes that the checksum covers in addition to the directory.
     static let checkedHeaderSize = 16

@@ -1,6 +1,6 @@
 public import MetricsModel
 
-/// A matching series of a block, and the positions of its samples.
+/// A series of a block that matches a selector, with the positions of its samples.
 public struct BlockSeries: Sendable {
     /// The label table that contains the series.
     let table: LabelTable
@@ -48,7 +48,7 @@ public struct BlockSeries: Sendable {
     /// The position of the series' float samples in the block.
     public var floats: FloatPosition { table.floats(of: tableRow) }
 
-    /// Whether all its samples are floats without start timestamps.
+    /// Whether all samples of the series are floats without start timestamps.
     public var isPlain: Bool { startColumns.isEmpty && histogramCount == 0 }
 
     /// The block-wide numbers of the columns that hold the series' timestamps.
@@ -71,7 +71,8 @@ public struct BlockSeries: Sendable {
 
 /// The block-wide numbers of the columns that hold a series' floats.
 ///
-/// Unlike ``BlockSeries`` it holds no references, so concurrent readers do not contend on reference counts.
+/// Unlike ``BlockSeries``, this type holds no object references, so concurrent readers do not contend on reference
+/// counts.
 public struct FloatPosition: Sendable {
     package let count: Int
     let firstTimestamps: Int

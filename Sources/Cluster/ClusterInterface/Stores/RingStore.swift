@@ -1,8 +1,8 @@
 public import HashRing
 
-/// The members of the ring: one row for each instance, whose heartbeats are timed by the store's clock.
+/// The storage of the ring's members, with one row for each instance.
 ///
-/// Every call throws ``StoreError``.
+/// The time of a heartbeat is taken from the store's clock. Every call throws ``StoreError``.
 public protocol RingStore: Sendable {
     /// Takes over an instance name: inserts or replaces its row, raises the epoch by one and records a heartbeat.
     ///
@@ -24,11 +24,11 @@ public protocol RingStore: Sendable {
     ///   ``StoreError/missing(_:)`` if the row does not exist.
     func heartbeat(_ member: RingMember) async throws
 
-    /// Removes the member's row if it still has the same epoch.
+    /// Removes the member's row if the row has the same epoch as `member`.
     ///
-    /// The store also records which deletion requests have been flushed: it saves the number of the oldest pending
-    /// request minus one, or the number of the newest request if none is pending. If the instance returns, it has
-    /// missed the requests with higher numbers.
+    /// The store also records the number up to which all deletion requests have been flushed. This is the number of the
+    /// oldest pending request minus one, or the number of the newest request if none is pending. If the instance
+    /// registers again, the requests with higher numbers count as missed.
     func unregister(_ member: RingMember) async throws
 
     /// The rows of all members, sorted by instance name.

@@ -42,8 +42,8 @@ public protocol RuleStore: LeaseStore {
     /// - Parameter tenant: nil for the groups of all tenants.
     func ruleStates(of tenant: TenantID?) async throws -> [RuleStateRow]
 
-    /// Reads the saved evaluation states of all tenants, choosing the smallest until no more fit into `totalSize`
-    /// bytes.
+    /// Reads as many saved evaluation states as fit into `totalSize` bytes, from all tenants and starting with the
+    /// smallest state.
     func ruleStates(totalSize: Int) async throws -> [RuleStateRow]
 
     /// Replaces the saved evaluation state of a group.
@@ -57,10 +57,11 @@ public protocol RuleStore: LeaseStore {
     /// - Parameter lease: As for ``write(_:under:)``.
     func removeRuleState(of group: RuleGroupKey, under lease: Lease?) async throws
 
-    /// Extends leases of one process, counted from now, and reads the ``RuleLeases`` of all processes.
+    /// Extends the given leases of one process so that they expire `lasting` from now, and reads the ``RuleLeases`` of
+    /// all processes.
     ///
     /// - Returns: The leases that any process holds, sorted by name. If one of `leases` is missing from the result,
-    ///   another process has acquired it since.
+    ///   another process has acquired that lease in the meantime.
     func renewRuleLeases(_ leases: [Lease], lasting: Duration) async throws -> [Lease]
 }
 

@@ -3,7 +3,7 @@ package protocol StoreCopies: Sendable {
     /// Replaces a copy; nil removes it.
     func save(_ value: (some Encodable)?, as name: StoreCopyName)
 
-    /// Returns nil if there is no copy that this run may use.
+    /// Reads a copy; returns nil if the copy is missing or outdated.
     func load<Value: Decodable>(_ type: Value.Type, from name: StoreCopyName) -> Value?
 }
 

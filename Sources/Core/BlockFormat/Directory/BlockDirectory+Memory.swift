@@ -1,9 +1,9 @@
 extension BlockDirectory {
     package var labelNameCount: Int { labelNameBytes.count }
 
-    /// Approximate number of bytes in memory.
+    /// The approximate size of the directory in memory, in bytes.
     ///
-    /// An array takes 32 bytes besides its elements.
+    /// The estimate allows 32 bytes of overhead for each array, in addition to its elements.
     public var memorySize: Int {
         let pages =
             labelPages.count + timestampPages.count + valuePages.count + digestPages.count

@@ -38,11 +38,11 @@ public struct BlockDirectory: Sendable {
     /// only if it has timestamp pages.
     let summaryTimePages: [BlockPage]
     let summaryValuePages: [BlockPage]
-    /// The end of the last page, as an offset into the body.
+    /// The size of the block's body in bytes, which is the offset at which the last page ends.
     package let bodySize: Int
-    /// Numbers of sections that have pages but are unknown to this version, ascending.
+    /// The numbers of the sections that have pages but are unknown to this version of Engram, in ascending order.
     ///
-    /// Rewriting the block would lose their content.
+    /// Rewriting the block would lose the content of these sections.
     public let foreignSections: [UInt8]
 
     /// Decodes a directory.
@@ -145,7 +145,7 @@ public struct BlockDirectory: Sendable {
             }
     }
 
-    /// The index of a label name; nil if no series of the block has it.
+    /// The index of a label name in ``labelNames``; nil if the block does not list the name.
     func index(ofLabelName name: String) -> Int? {
         var low = 0
         var high = labelNameBytes.count

@@ -8,9 +8,9 @@ public struct BlockMetric: Sendable, Hashable {
     public let labels: [LabelUse]
     /// The name as written; it may be invalid UTF-8.
     let nameBytes: [UInt8]
-    /// The rows of its series.
+    /// The block-wide row numbers of the metric's series.
     ///
-    /// All series of a block are numbered in order of metric and labels.
+    /// A block numbers its series consecutively, sorted by metric and then by labels.
     let rows: Range<Int>
 
     /// One label name of a metric.
@@ -40,7 +40,7 @@ public struct BlockMetric: Sendable, Hashable {
         self.rows = rows
     }
 
-    /// Whether any series of the metric has the label.
+    /// Whether any series of the metric has the label whose name is at `index` in ``BlockDirectory/labelNames``.
     func has(labelName index: Int) -> Bool {
         labels.contains { $0.name == index }
     }

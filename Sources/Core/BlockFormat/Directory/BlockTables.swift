@@ -29,10 +29,10 @@ public struct BlockTables: Sendable {
 ///
 /// Label names are examined once for each table, so the work for each series depends only on the labels that remain.
 public struct BlockSeriesKeys: Sendable {
-    /// For each table, the labels that remain.
+    /// For each table, the labels that the projection keeps.
     let parts: [[LabelTable.KeyPart]]
 
-    /// Appends the canonical key of a series' remaining labels.
+    /// Appends to `key` the canonical key of a series, built only from the labels that the projection keeps.
     public func append(_ series: BlockSeries, to key: inout [UInt8]) {
         series.append(parts[series.tableNumber], to: &key)
     }

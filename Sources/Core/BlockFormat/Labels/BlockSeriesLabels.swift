@@ -1,7 +1,8 @@
 public import MetricsModel
 
-/// Builds the labels of many series, much faster than ``BlockSeries/labels`` if consecutive series are neighbours in
-/// the block.
+/// Builds the labels of many series, one after another.
+///
+/// This is much faster than ``BlockSeries/labels`` if each series is next to the previous one in the block.
 public struct BlockSeriesLabels {
     private var keys: RowKeys?
 

@@ -7,7 +7,8 @@ struct GroupNumbers: Sendable {
     private var numbers: [[UInt8]: UInt32] = [:]
     /// The labels of the current table that the projection keeps.
     private var parts: [LabelTable.KeyPart] = []
-    /// The columns of those labels, each with the index of its value in the previous row.
+    /// The column of each label in ``parts`` except `__name__`, with the index of the value that the previous row had
+    /// in that column.
     private var columns: [(column: LabelColumn, index: Int)] = []
     /// The group number of the previous row; nil at the start of a table.
     private var previous: UInt32?

@@ -4,7 +4,7 @@ internal import MetricsModel
 struct LabelColumn: Sendable {
     /// Index into ``BlockDirectory/labelNames``.
     let name: Int
-    /// The page that contains values and indexes.
+    /// The bytes of the page that contains the column's values and indexes.
     private let bytes: [UInt8]
     /// The byte range in ``bytes`` of each distinct value; the values are sorted in ascending order.
     private let values: [Range<Int>]
@@ -68,7 +68,7 @@ struct LabelColumn: Sendable {
         }
     }
 
-    /// Returns whether the matcher accepts each distinct value, so that no value has to be tested twice.
+    /// Tests each distinct value against the matcher once, and returns the results by value index.
     ///
     /// Element 0 is the result for rows without the label.
     func verdicts(of matcher: LabelMatcher) -> [Bool] {
@@ -79,11 +79,11 @@ struct LabelColumn: Sendable {
     }
 
     private enum Indexes: Sendable {
-        /// All rows have the same value.
+        /// All rows have the same value index, which is the associated value.
         case same(Int)
-        /// One byte for each row, beginning at this offset.
+        /// A one-byte value index for each row, beginning at offset `start` in the page.
         case bytes(start: Int)
-        /// A little-endian 16-bit index for each row, beginning at this offset.
+        /// A little-endian 16-bit value index for each row, beginning at offset `start` in the page.
         case words(start: Int)
     }
 }

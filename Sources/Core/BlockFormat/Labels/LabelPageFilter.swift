@@ -57,7 +57,8 @@ public struct LabelPageFilter: Sendable {
 struct WantedValues: Sendable {
     private let hashes: [UInt64]
 
-    /// Returns nil unless the block has the label and the matcher accepts only a fixed list of non-empty values.
+    /// Collects the matcher's values; returns nil if the block lacks the label, or if the matcher is not limited to a
+    /// fixed list of non-empty values.
     init?(_ test: LabelTest) {
         guard let name = test.name, !test.matcher.matchesEmpty,
             let values = test.matcher.literals

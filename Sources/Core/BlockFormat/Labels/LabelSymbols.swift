@@ -46,9 +46,7 @@ struct LabelSymbols: Sendable {
         self.init(names: seen)
     }
 
-    /// Forgets all values.
-    ///
-    /// Their numbers are no longer valid.
+    /// Forgets all label values, which invalidates the numbers that were assigned to them.
     mutating func forgetValues() {
         for index in values.indices { values[index] = Values() }
     }

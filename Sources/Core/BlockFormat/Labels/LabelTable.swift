@@ -9,9 +9,9 @@ final class LabelTable: Sendable {
     let firstRow: Int
     /// The number of floats in each row, which can be 0 only in blocks of version 2 or later.
     let floatCounts: [Int]
-    /// First timestamp column of each row.
+    /// For each row, the block-wide number of its first timestamp column.
     let timestampColumns: [Int]
-    /// First value column of each row.
+    /// For each row, the block-wide number of its first value column.
     let valueColumns: [Int]
     /// The positions of each row's histograms and start timestamps; empty if all rows have only plain floats.
     let others: [OtherSampleSummary]
@@ -28,7 +28,9 @@ final class LabelTable: Sendable {
 
     var rowCount: Int { floatCounts.count }
 
-    /// The approximate bytes in memory besides those of the page, including the fingerprints that may be computed later.
+    /// The approximate size of the table in memory, in bytes.
+    ///
+    /// The size excludes the page's bytes, and includes the fingerprints that may be computed later.
     let size: Int
     /// The bytes in memory for each row: three numbers and a fingerprint.
     static let rowSize = 3 * 8 + MemoryLayout<Fingerprint?>.stride
@@ -210,7 +212,7 @@ final class LabelTable: Sendable {
         }
     }
 
-    /// Appends the labels of one row that `parts` selects to `key`.
+    /// Appends to `key` those labels of one row that are listed in `parts`.
     func append(_ row: Int, _ parts: [KeyPart], to key: inout [UInt8]) {
         for part in parts { append(row, part, to: &key) }
     }
@@ -257,6 +259,6 @@ final class LabelTable: Sendable {
 /// A matcher for a label other than `__name__`, together with the index of that label's name in the block.
 struct LabelTest: Sendable {
     let matcher: LabelMatcher
-    /// The index of the matcher's label name in the block; nil if no series of the block has the label.
+    /// The index of the matcher's label name in ``BlockDirectory/labelNames``; nil if the block does not list the name.
     let name: Int?
 }

@@ -16,8 +16,8 @@ enum LabelTableWriter {
 
     /// Whether the table of these rows would be large and nearly empty.
     ///
-    /// A table has a cell for each row and each label name. If label names contain IDs, there are far more cells
-    /// than labels.
+    /// A table has a cell for each combination of a row and a label name. If label names contain IDs, each name occurs
+    /// in few rows, and most cells are empty.
     static func isSparse(_ rows: ArraySlice<Row>) -> Bool {
         let labelCount = rows.reduce(0) { $0 + $1.labels.count }
         let maximumCells = max(smallTableCells, labelCount * cellsPerLabel)
@@ -177,7 +177,7 @@ struct LabelPageWriter {
         if tables.count >= BlockLayout.pageTargetSize { try finish(with: compressor) }
     }
 
-    /// Closes the last page.
+    /// Closes the open page, if it has any tables.
     mutating func finish(with compressor: borrowing PageCompressor) throws(BlockBuildError) {
         guard tableCount > 0 else { return }
         var page: [UInt8] = []

@@ -2,11 +2,11 @@ public import MetricsModel
 
 /// Finds the exemplars of some series of one block in a time range.
 ///
-/// It does no IO itself.
+/// The search does no IO itself. While ``neededPages`` is not empty, the caller fetches these pages and passes them to
+/// ``supply(_:)``.
 ///
-/// While ``neededPages`` is not empty, fetch these pages and pass them to ``supply(_:)``. It first asks for the index
-/// of the block's exemplars. It then asks, a few at a time, for the pages that cover the wanted series and time range.
-/// Only the wanted exemplars are kept in memory.
+/// The search first asks for the index of the block's exemplars. It then asks for the pages that cover the wanted
+/// series and time range, a few pages at a time. Only the wanted exemplars are kept in memory.
 public struct BlockExemplars: Sendable {
     /// How far an exemplar may lie before the first or after the last sample of its block, in milliseconds.
     public static let maximumDistance: Int64 = 7_200_000

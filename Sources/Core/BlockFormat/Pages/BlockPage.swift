@@ -5,7 +5,7 @@ struct BlockPage: Sendable, Hashable {
     let index: Int
     /// The stored bytes, as a range of the block's body.
     let range: Range<Int>
-    /// Bytes before compression; at most ``BlockLayout/pageMaximumSize``.
+    /// The size of the page in bytes before compression; at most ``BlockLayout/pageMaximumSize``.
     let size: Int
     /// XXH3-64 of the stored bytes.
     let checksum: UInt64
@@ -37,9 +37,9 @@ extension [BlockPage] {
     /// The number of rows or columns in all pages of a section.
     var itemCount: Int { last?.items.upperBound ?? 0 }
 
-    /// The pages that contain any of the items.
+    /// The pages that contain any item whose number is in `wanted`.
     ///
-    /// Pages are in order of items.
+    /// The pages of the array must be sorted by their item numbers.
     func holding(_ wanted: Range<Int>) -> ArraySlice<BlockPage> {
         guard !wanted.isEmpty else { return [] }
         let start = firstIndex { $0.items.upperBound > wanted.lowerBound }
@@ -48,7 +48,7 @@ extension [BlockPage] {
         return self[start..<end]
     }
 
-    /// The pages that contain any of the items.
+    /// The pages that contain any of the item numbers in `wanted`, which must be in ascending order.
     func holding(ascending wanted: some Sequence<Int>) -> [BlockPage] {
         guard !isEmpty else { return [] }
         var found: [BlockPage] = []

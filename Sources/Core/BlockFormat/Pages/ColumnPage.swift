@@ -94,7 +94,8 @@ struct ColumnPages: @unchecked Sendable {
     /// The index of the first page that does not end before `column`; the page count if there is none.
     private func index(of column: Int) -> Int {
         guard !views.isEmpty else { return 0 }
-        // The search is branchless to avoid mispredictions: the mask is all ones if a page ends before the column.
+        // The search is branchless to avoid mispredictions. `isBefore` returns a bit mask: all ones if the page ends
+        // before the column, and zero otherwise.
         func isBefore(_ page: Int) -> Int { (views[page].items.upperBound &- 1 &- column) >> 63 }
         var (low, count) = (0, views.count)
         while count > 1 {

@@ -4,7 +4,9 @@ internal import MetricsModel
 struct DigestPageWriter {
     private(set) var pages = PageWriter()
     private var digests: [SeriesDigest] = []
-    /// The maximum number of digests per page; at up to 16 + 5 + 8 bytes each, they roughly fill the target size.
+    /// The maximum number of digests per page, chosen so that a full page has roughly the target size.
+    ///
+    /// A digest takes up to 29 bytes: 16 for the fingerprint, 5 for the sample count and 8 for the checksum.
     private static let digestsPerPage = BlockLayout.pageTargetSize / 32
 
     mutating func append(

@@ -123,7 +123,7 @@ struct ExemplarPageBounds: Sendable {
 
 /// Reads the pages of the section.
 enum ExemplarPageReader {
-    /// Reads the index: rows and times of each page, in order.
+    /// Reads the index page, and returns the range of rows and of timestamps of each exemplar page, in page order.
     static func index(
         _ page: BlockPage,
         stored: [UInt8],
@@ -219,7 +219,7 @@ enum ExemplarPageReader {
 struct ExemplarPage: Sendable {
     struct Row: Sendable {
         let number: Int
-        /// The position of its exemplars in ``exemplars``.
+        /// The positions of this row's exemplars in the page's array of exemplars.
         let exemplars: Range<Int>
     }
 

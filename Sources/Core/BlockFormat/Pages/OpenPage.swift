@@ -23,8 +23,10 @@ public struct OpenPage: Sendable {
         if case .labels = content { true } else { false }
     }
 
-    /// The approximate memory in bytes, including the overhead of a cache entry, which can exceed the content of a
-    /// small page.
+    /// The approximate size of the page in memory, in bytes.
+    ///
+    /// The size includes the overhead of a cache entry, because that overhead can be larger than the content of a small
+    /// page.
     public var size: Int { 384 + contentSize }
 
     private var contentSize: Int {
@@ -47,7 +49,7 @@ public struct NeededPage: Sendable, Hashable {
     /// The position of the stored bytes in the block's body; it is different for each page.
     public var range: Range<Int> { page.range }
 
-    /// The number of its bytes after decompression.
+    /// The size of the page in bytes after decompression.
     public var size: Int { page.size }
 
     /// An estimate of ``OpenPage/size``, which is known only after the page is opened.

@@ -36,11 +36,11 @@ struct PageCompressor: ~Copyable, @unchecked Sendable {
     /// Returns the bytes to store for a page.
     ///
     /// Levels above ``fastLevel`` are used for merged blocks. A long query reads many pages of such blocks, so these
-    /// pages must decompress quickly. They are therefore compressed without short matches and without Huffman coding of
-    /// literals. These two features hardly shrink bit-packed numbers, but take most of the decompression time.
+    /// pages must decompress quickly. Two features of zstd are therefore disabled for them: short matches, and Huffman
+    /// coding of literals. These features hardly shrink bit-packed numbers, but take most of the decompression time.
     ///
     /// If the result is more than an eighth larger than at ``fastLevel``, the page is compressed again with both
-    /// features.
+    /// features enabled.
     func compress(_ page: [UInt8]) throws(BlockBuildError) -> [UInt8] {
         let fast = try compress(page, [(ZSTD_c_compressionLevel, Int32(Self.fastLevel))])
         guard level != Self.fastLevel else { return fast }

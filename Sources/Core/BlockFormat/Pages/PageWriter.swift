@@ -24,14 +24,16 @@ struct PageWriter {
         stored.append(contentsOf: bytes)
     }
 
-    /// Appends a page that is compressed already.
+    /// Appends a page that is already compressed.
     mutating func append(_ bytes: ArraySlice<UInt8>, as entry: DirectoryCoding.PageEntry) {
         entries.append(entry)
         stored.append(contentsOf: bytes)
     }
 }
 
-/// Writes columns of samples into pages: number of columns, their sizes, then the columns.
+/// Writes columns of samples into pages.
+///
+/// A page holds the number of its columns, then the size of each column, and then the columns themselves.
 struct ColumnPageWriter {
     private(set) var pages = PageWriter()
     private var sizes: [Int] = []

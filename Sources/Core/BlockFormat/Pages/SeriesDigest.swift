@@ -6,7 +6,7 @@ public import MetricsModel
 /// If two replicas have equal digests for a series, they have the same samples of that series.
 public struct SeriesDigest: Sendable, Hashable {
     public let fingerprint: Fingerprint
-    /// Samples of all kinds.
+    /// The number of the series' samples, counting both floats and histograms.
     public let sampleCount: Int
     /// The checksum of the samples: ``checksum(timestamps:values:)`` for plain floats, otherwise ``checksum(of:)``.
     public let checksum: UInt64
@@ -85,9 +85,9 @@ public struct SeriesDigest: Sendable, Hashable {
 }
 
 extension Histogram {
-    /// Appends all fields as words.
+    /// Appends all fields of the histogram as 64-bit words.
     ///
-    /// Different histograms have different words.
+    /// Two different histograms never produce the same sequence of words.
     fileprivate func appendWords(to words: inout [Int64]) {
         words.append(Int64(schema) << 8 | Int64(resetHint.rawValue))
         for number in [zeroThreshold, zeroCount, count, sum] {

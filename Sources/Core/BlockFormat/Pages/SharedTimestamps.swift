@@ -10,7 +10,7 @@ struct SharedTimestamps: @unchecked Sendable {
         var count: Int32 = 0
     }
 
-    /// The columns, indexed by column number, beginning with ``first``; empty after decoding.
+    /// The usage of each column, at the index `column number - first`; empty after decoding.
     private var columns: [Column] = []
     /// The decoded timestamps of each column, at the index `column number - first`.
     ///

@@ -20,7 +20,7 @@ package struct BlockCount: Sendable {
     private var phase: Phase
     /// The matching rows of each table, as indexes within that table.
     private var tables: [(table: LabelTable, rows: [Int])] = []
-    /// The series whose samples have to be read to find the age of their newest sample.
+    /// The positions of the floats that have to be read to find the age of their series' newest sample.
     private var floats: [FloatPosition] = []
     private var floatRows: [CountedRow] = []
     private var others: [(series: BlockSeries, group: UInt32)] = []
@@ -28,7 +28,7 @@ package struct BlockCount: Sendable {
     /// The series with a sample in the range.
     package private(set) var rows: [CountedRow] = []
 
-    /// The labels of each ``CountedRow/group``.
+    /// The labels of each aggregation group, indexed by ``CountedRow/group``.
     package var groups: [Labels] { groupNumbers.labels }
 
     /// The maximum row count of one ``BlockCount``, and the approximate maximum size of its samples in bytes.
@@ -156,7 +156,8 @@ package struct BlockCount: Sendable {
         phase = .samples(floats: floats, others: others)
     }
 
-    /// Counts a series by its summary; returns false if only its samples can show whether it is present.
+    /// Counts a series by its summary; returns false if the summary does not show whether the series is present, in
+    /// which case the samples must be read.
     private mutating func add(
         _ fingerprint: Fingerprint,
         _ group: UInt32,
@@ -185,8 +186,8 @@ package struct BlockCount: Sendable {
 
     private mutating func addFloats(_ samples: BlockSamples) throws(BlockFormatError) {
         var (times, values) = ([Int64](), [Double]())
-        // Cache the index and time of the newest sample by timestamp column. The series of one scrape share that
-        // column, and are mostly adjacent.
+        // For each timestamp column, cache the index and time of its newest sample in the range. The series of one
+        // scrape share a timestamp column, and are mostly adjacent.
         var known: [Int: (index: Int, time: Int64)?] = [:]
         var (previous, newest) = (-1, (index: Int, time: Int64)?.none)
         for (position, row) in zip(floats, floatRows) {

@@ -94,7 +94,7 @@ public struct BlockLabelQuery: Sendable {
 
     /// Drops all but the first `count` names or values in byte order.
     ///
-    /// It does nothing until about twice `count` have been found.
+    /// The call does nothing until the query has found about twice as many names or values as `count`.
     package mutating func keepFirst(_ count: Int) {
         guard found.count / 2 > count else { return }
         let first = found.sorted { $0.lexicographicallyPrecedes($1) }.prefix(count)

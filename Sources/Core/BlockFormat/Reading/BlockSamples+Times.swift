@@ -3,7 +3,7 @@ public import MetricsModel
 
 /// Finds the times at which series have samples.
 extension BlockSamples {
-    /// The series among the given ones that have samples in a time range.
+    /// Returns those of the given series that have samples in a time range.
     ///
     /// Timestamps that several series have in common are examined once.
     public func series(

@@ -7,7 +7,8 @@ extension BlockSamples {
     ///
     /// After an error the columns may be inconsistent and must be discarded.
     ///
-    /// - Parameter started: The series of `floats`, from which start timestamps are read; nil if none are needed.
+    /// - Parameter started: The series that `floats` belongs to, whose start timestamps are then read as well; nil if
+    ///   no start timestamps are needed.
     package func summarize(
         _ floats: FloatPosition,
         withStartsOf started: BlockSeries?,

@@ -6,8 +6,8 @@ public import MetricsModel
 ///
 /// It does no IO itself.
 ///
-/// Fetch the bytes of ``need``, pass them to ``supply(_:)``, then decode each series. To limit memory, read the
-/// series in batches; neighbours share pages.
+/// Fetch the bytes of ``need``, pass them to ``supply(_:)``, then decode each series. To limit memory, read the series
+/// in batches. Neighbouring series share pages, so they belong in the same batch.
 public struct BlockSamples: Sendable {
     private let timestampPages: [BlockPage]
     private var valuePages: [BlockPage] = []
@@ -44,7 +44,7 @@ public struct BlockSamples: Sendable {
         isDone = timestampPages.isEmpty && valuePages.isEmpty && histogramPages.isEmpty
     }
 
-    /// Reads only the timestamps of the samples, for ``series(_:withSamplesIn:)``.
+    /// Creates a reader for only the timestamps of the samples, as needed by ``series(_:withSamplesIn:)``.
     public init(
         directory: BlockDirectory,
         timesOf series: some Collection<BlockSeries>
@@ -67,7 +67,8 @@ public struct BlockSamples: Sendable {
         shared = SharedTimestamps(of: series)
     }
 
-    /// Reads only some floats, for ``newest(of:in:scratch:)`` and ``isMarker(_:of:scratch:)``.
+    /// Creates a reader for only the floats at the given positions, as needed by ``newest(of:in:scratch:)`` and
+    /// ``isMarker(_:of:scratch:)``.
     init(directory: BlockDirectory, floats: [FloatPosition]) throws(BlockFormatError) {
         self.directory = directory
         timestampPages = try Self.pages(
@@ -290,7 +291,8 @@ public struct BlockSamples: Sendable {
         return omitted
     }
 
-    /// Appends the start timestamps of the floats from index `first` on.
+    /// Decodes the start timestamp columns in `numbers`, and appends the result for the floats that begin at index
+    /// `first` of `columns`.
     func decodeStarts(
         _ numbers: Range<Int>,
         from first: Int,
@@ -315,7 +317,8 @@ public struct BlockSamples: Sendable {
         }
     }
 
-    /// - Parameter take: Called after each chunk with the index of its first histogram; returns whether to continue.
+    /// - Parameter take: Called after each chunk is decoded, with the index in `columns` of the chunk's first
+    ///   histogram; returns whether to continue.
     @discardableResult
     func decodeHistograms(
         of series: BlockSeries,

@@ -32,11 +32,11 @@ public struct BlockScan: Sendable {
 
     /// The maximum number of samples whose pages are in memory at a time.
     ///
-    /// A single series may have more.
+    /// A series with more samples exceeds this limit, because a batch always holds at least one whole series.
     private static let samplesPerSlice = 1 << 16
     /// The maximum uncompressed size in bytes of the pages in memory at a time.
     ///
-    /// A single series may need more.
+    /// A single series may exceed this limit, because a batch always holds at least one whole series.
     private static let sliceMaximumSize = 8 << 20
 
     /// - Parameter seed: The seed of the block's tenant.

@@ -67,8 +67,8 @@ public struct BlockSelection: Sendable {
 
     /// Whether ``series`` is guaranteed to be sorted by labels.
     ///
-    /// Blocks sort by metric first. That equals the order by labels, unless a metric has no name, or has a label whose
-    /// name sorts before `__name__`.
+    /// A block sorts its series by metric name first. This order equals the order by labels, unless a metric has no
+    /// name, or has a label whose name sorts before `__name__`.
     public var isSortedByLabels: Bool {
         guard plan.metrics.count > 1 else { return true }
         let names = directory.labelNameBytes

@@ -8,7 +8,10 @@ package struct CountedRow: Sendable {
     package var fingerprint: Fingerprint
     /// The number of the series' group, or ``stale``.
     package var group: UInt32
-    /// The sample's age in milliseconds; if only an upper bound is known, the bitwise complement of that bound.
+    /// The sample's age in milliseconds, or an encoded upper bound of the age.
+    ///
+    /// A negative value means that only an upper bound is known; the value is then the bitwise complement of that
+    /// bound.
     private var age: Int32
 
     /// - Parameter age: Milliseconds from the sample to the last time of the range; not negative.

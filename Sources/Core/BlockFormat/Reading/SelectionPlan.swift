@@ -6,7 +6,8 @@ struct SelectionPlan: Sendable {
     let metrics: [Int]
     /// The matchers of labels other than `__name__`, which must be applied to the label tables.
     let tests: [LabelTest]
-    /// The values to look up in the pages' Bloom filters, for each matcher in ``tests`` that accepts only a fixed list.
+    /// The values to look up in the pages' Bloom filters, with one entry for each matcher in ``tests`` that accepts
+    /// only a fixed list of values.
     private let wanted: [WantedValues]
 
     init(_ matchers: [LabelMatcher], directory: BlockDirectory) {
@@ -93,7 +94,7 @@ extension BlockDirectory {
         return start..<end
     }
 
-    /// Finds the first metric whose name passes a test by binary search; all later metrics must pass the test too.
+    /// Uses binary search to find the first metric whose name passes a test; all later metrics must pass the test too.
     private func firstMetric(where passes: ([UInt8]) -> Bool) -> Int {
         var low = 0
         var high = metrics.count

@@ -19,7 +19,7 @@ package struct BlockSummaries: Sendable {
         let row: Int
         let kind: SummaryLayout.Kind
         let times: SummaryTimes
-        /// The value columns, which follow the kind byte.
+        /// The bytes of the summary's value columns, without the leading byte that stores ``kind``.
         let values: UnsafeRawBufferPointer
 
         package var keptCount: Int { times.timestamps.count }
@@ -86,7 +86,7 @@ package struct BlockSummaries: Sendable {
         )
     }
 
-    /// Appends the samples that a series' summary keeps to `columns`.
+    /// Appends the kept samples of a series' summary to `columns`.
     package func decode(
         _ position: Position,
         into columns: inout SampleColumns

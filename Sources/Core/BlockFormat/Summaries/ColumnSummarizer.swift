@@ -16,7 +16,7 @@ struct ColumnSummarizer {
         var pairCount = 0
     }
 
-    /// The length of the pieces into which a run of samples is split if the run cannot be omitted as a whole.
+    /// The number of samples in each piece when a run that cannot be omitted as a whole is split into pieces.
     ///
     /// Each piece is then omitted if possible.
     private static let pieceLength = 128
@@ -32,8 +32,9 @@ struct ColumnSummarizer {
         _ omitted: inout [OmittedSamples]
     ) throws(ChunkError) {
         let (start, count) = (values.count, known?.count ?? timestamps.count - values.count)
-        // Try to decode only the kept values. For resets, minima and maxima this is enough only if the column never
-        // decreases, because the omitted samples then cannot change the result.
+        // Try to decode only the kept values. If the query function needs resets, minima or maxima, the kept values are
+        // enough only for a column that never decreases. In such a column, the omitted samples cannot change the
+        // result.
         var hasOnlyKept = false
         if !addsUp, fact != .changes {
             let needsRising = (fact ?? .nothing) != .nothing
@@ -148,7 +149,7 @@ struct ColumnSummarizer {
 }
 
 extension UnsafeBufferPointer<Double> {
-    /// The sum of a column's values, if all are whole numbers from 0 to below 2^40.
+    /// The sum of the values; nil unless every value is a non-negative whole number below 2^40.
     ///
     /// The loop has no branches, so that the compiler can add several values at a time.
     fileprivate var exactSum: Double? {

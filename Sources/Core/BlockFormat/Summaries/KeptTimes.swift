@@ -41,8 +41,8 @@ package final class KeptTimes: Sendable {
 
     /// Determines which samples of a column to keep, and writes their index ranges into `found`.
     ///
-    /// The first sample and the last three are always kept. So the last two real values are kept even if the column
-    /// ends with a staleness marker.
+    /// The first sample and the last three samples are always kept. Keeping three ensures that the last two real values
+    /// are available even if the column ends with a staleness marker.
     ///
     /// - Returns: The number of ranges; at least two samples lie between neighbouring ranges.
     func find(

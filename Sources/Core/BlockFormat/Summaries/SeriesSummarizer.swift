@@ -1,9 +1,9 @@
 internal import ChunkCoding
 internal import MetricsModel
 
-/// Chooses the samples that the summary of a series keeps, and encodes it.
+/// Chooses which samples of a series to keep in its summary, and encodes the summary.
 ///
-/// Its buffers are reused for each series.
+/// The summarizer reuses its buffers for each series.
 struct SeriesSummarizer: Sendable {
     /// The encoded timestamps of the most recently summarized series; empty if that series has no summary.
     private(set) var times: [UInt8] = []
@@ -15,8 +15,10 @@ struct SeriesSummarizer: Sendable {
     private var numbers: [Double] = []
     private var column: [UInt8] = []
 
-    /// The maximum number of resets of a counter; a series with more is treated as a gauge, and its resets are only
-    /// counted.
+    /// The maximum number of resets that a series may have to be treated as a counter.
+    ///
+    /// A series with more resets is treated as a gauge. Its summary only counts the resets, instead of keeping the
+    /// samples around each reset.
     private static let maximumResets = 16
     /// The longest gap between samples, in milliseconds, that may lie among the omitted samples of an hourly summary.
     ///
@@ -135,7 +137,10 @@ struct SeriesSummarizer: Sendable {
         }
     }
 
-    /// The interval between most neighbouring samples, if there is such a majority (Boyer-Moore majority vote).
+    /// The time between neighbouring samples that occurs in more than half of all pairs, found by the Boyer-Moore
+    /// majority vote.
+    ///
+    /// If no interval has such a majority, the result is an arbitrary one of the intervals.
     private static func usualInterval(_ timestamps: UnsafeBufferPointer<Int64>) -> Int64 {
         var (candidate, lead) = (Int64(0), 0)
         for index in 1..<timestamps.count {
@@ -181,7 +186,7 @@ struct SeriesSummarizer: Sendable {
 }
 
 extension Double {
-    /// Whether the value is neither NaN nor -0.
+    /// Whether the value is neither NaN nor -0, as required in a summary of the kind `rising`.
     ///
     /// If a run of such values never decreases, its first value is its minimum and its last value is its maximum.
     var isRisingValue: Bool { !isNaN && bitPattern != (-0.0 as Double).bitPattern }

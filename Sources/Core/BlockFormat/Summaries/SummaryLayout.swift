@@ -39,7 +39,7 @@ struct OmittedFacts {
     /// It can be -1. This happens if the second kept value is lower than the first, but a NaN among the omitted samples
     /// hides that decrease.
     private(set) var resets = 0
-    /// The minimum, or the first of several equal minima; NaN only if all values are NaN.
+    /// The minimum of the omitted values, or the first of several equal minima; NaN only if all omitted values are NaN.
     private(set) var minimum: Double
     private(set) var maximum: Double
 

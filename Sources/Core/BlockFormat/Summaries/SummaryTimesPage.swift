@@ -1,8 +1,8 @@
 internal import MetricsModel
 
-/// An open page with the timestamps that the summaries of some rows keep.
+/// An open page that holds the timestamps of the summaries of some rows.
 ///
-/// `@unchecked Sendable`: the lists point into arrays that never change; see ``ColumnPages``.
+/// `@unchecked Sendable`: the elements of `lists` point into arrays that never change; see ``ColumnPages``.
 final class SummaryTimesPage: @unchecked Sendable {
     /// The rows of the block that this page covers.
     let items: Range<Int>

@@ -5,7 +5,8 @@ struct SummaryWriter {
     private var summarizer = SeriesSummarizer()
     private(set) var times = PageWriter()
     private(set) var values = PageWriter()
-    /// Numbers the distinct timestamp lists of the open page, starting at 1; `lists` has their bytes in that order.
+    /// Maps each distinct timestamp list of the open page to its number, starting at 1; `lists` holds the bytes of the
+    /// lists in that order.
     private var numbers: [[UInt8]: Int] = [:]
     private var lists: [UInt8] = []
     /// For each row of the open timestamp page, the number of its list as a varint; 0 if the row has no summary.
@@ -15,7 +16,7 @@ struct SummaryWriter {
     /// For each page of values, including the open one, the total sample count of its rows.
     private var sampleCounts = [0]
 
-    /// Summaries enlarge a block by at most `1 / share` of its size.
+    /// The divisor that limits the size of summaries: they enlarge a block by at most `1 / share` of the block's size.
     private static let share = 10
     /// The maximum size in bytes of a page's entry in the directory.
     private static let entrySize = 17

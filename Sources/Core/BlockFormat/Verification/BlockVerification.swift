@@ -1,12 +1,12 @@
 public import MetricsModel
 
-/// Checks every byte and every invariant of one block, with little of it in memory at a time.
+/// Checks every byte and every invariant of one block, while holding only a small part of the block in memory.
 ///
 /// It does no IO itself.
 ///
-/// While ``need`` is not empty, fetch these bytes and pass them to ``supply(_:)``; ``damage`` then lists all
-/// defects. Series are checked together with their samples, one page of labels at a time. This limits the
-/// memory whatever the block's size. Pages that no series uses are read, too.
+/// While ``need`` is not empty, fetch these bytes and pass them to ``supply(_:)``; ``damage`` then lists all defects.
+/// Series are checked together with their samples, one page of labels at a time. This limits the memory used, even for
+/// a large block. Pages that no series uses are read, too.
 public struct BlockVerification: Sendable {
     /// The bytes of a range, or why they are missing.
     public enum Supply: Sendable {
@@ -102,7 +102,8 @@ public struct BlockVerification: Sendable {
         case labels(Int)
         /// Checking the samples of the rows of the label page with this number.
         case samples(Int, [BlockSeries], [Int: SeriesDigest])
-        /// Pages that no series uses; the associated value is the index in `allPages` at which the next step begins.
+        /// Checking the pages that no series uses; the associated value is the index in `allPages` at which the next
+        /// step begins.
         case rest(Int)
         case done
     }

@@ -7,9 +7,7 @@ struct RowVerification: Sendable {
     private let seed: TenantSeed
     private var damage: [BlockDamage] = []
     private var previous: (metric: Int, labels: Labels)?
-    /// Whether some rows could not be read.
-    ///
-    /// Totals cannot be checked then.
+    /// Whether some rows could not be read, in which case the totals cannot be checked.
     private var hasGap = false
     private var metric = MetricTotals()
     private var rowCount = 0
@@ -37,10 +35,10 @@ struct RowVerification: Sendable {
     /// Checks the series of one page of labels.
     ///
     /// - Parameters:
-    ///   - digests: The digests of the rows that could be read.
-    ///   - open: The pages with their samples.
-    ///   - allReadable: Whether all pages with samples could be read. If not, missing samples are not reported
-    ///     again.
+    ///   - digests: The digests that could be read, by row number.
+    ///   - open: The opened pages that hold the samples of the series.
+    ///   - allReadable: Whether all pages with samples could be read. If not, the unreadable pages have already been
+    ///     reported, so missing samples are not reported as further damage.
     mutating func check(
         _ series: [BlockSeries],
         _ digests: [Int: SeriesDigest],
@@ -184,7 +182,7 @@ struct RowVerification: Sendable {
 private struct MetricTotals: Sendable {
     private(set) var seriesCount = 0
     private(set) var sampleCount = 0
-    /// Hashes of the values of each label.
+    /// The hashes of each label's values, keyed by the index of the label's name.
     ///
     /// Two values with the same 64-bit hash count as equal.
     private var values: [Int: Set<UInt64>] = [:]
