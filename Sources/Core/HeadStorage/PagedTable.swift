@@ -37,9 +37,9 @@ struct PagedTable<Element>: ~Copyable, @unchecked Sendable {
         }
     }
 
-    /// Adds an element.
+    /// Adds an element at the end.
     ///
-    /// Its number is the previous count.
+    /// The element's number, which the subscript takes, is the value of ``count`` before the call.
     ///
     /// - Precondition: There are fewer than 2³² elements.
     mutating func append(_ element: Element) {

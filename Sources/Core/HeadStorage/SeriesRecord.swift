@@ -5,7 +5,10 @@ internal import MetricsModel
 /// The fixed-size part of a series, in 128 bytes: two cache lines that are fetched together.
 ///
 /// The field `tail` holds the last bytes of the open chunk. It has the size of a cell's payload, and is copied to the
-/// ``CellArena`` when it is full. Appending relies on the order of the first four fields.
+/// ``CellArena`` when it is full.
+///
+/// The first four fields must stay in this order, because appending a sample may write past the end of `tail` and
+/// restores only the next three fields.
 struct SeriesRecord {
     /// The last bytes of the open chunk's ``SampleStream``.
     ///
@@ -55,7 +58,9 @@ struct SeriesRecord {
         static let outOfOrder = Flags(rawValue: 2)
         /// The series has an entry in the head's `others`; see ``OtherSamples``.
         static let others = Flags(rawValue: 4)
-        /// Equals the head's `cutParity` if the newest cut has visited the series.
+        /// Tells whether the newest cut has visited the series, which is the case if this flag equals `Head.cutParity`.
+        ///
+        /// Each new cut toggles `Head.cutParity`, which marks all series as unvisited at once.
         static let cutParity = Flags(rawValue: 8)
         /// All samples of the open chunk have the same start timestamp, which is stored in the head's `latestStarts`.
         static let hasStart = Flags(rawValue: 16)
@@ -63,7 +68,9 @@ struct SeriesRecord {
 
     var hasSamples: Bool { newest != .min || sampleCount > 0 }
 
-    /// Whether there is an open chunk whose samples have no start timestamp, so that its stream describes them fully.
+    /// Whether the series has an open chunk whose samples have no start timestamp.
+    ///
+    /// Such a chunk can be read from its ``SampleStream`` alone, which holds only timestamps and values.
     var hasPlainOpenChunk: Bool { sampleCount > 0 && !flags.contains(.hasStart) }
 
     var fingerprint: Fingerprint { Fingerprint(high: fingerprintHigh, low: fingerprintLow) }
@@ -105,8 +112,8 @@ extension UnsafeMutablePointer<SeriesRecord> {
 
     /// Adds a sample to the open chunk, if it belongs there.
     ///
-    /// - Precondition: `timestamp` is later than the newest one.
-    /// - Returns: false if there is no open chunk, if it is full, or if the sample is in a later window.
+    /// - Precondition: `timestamp` is later than that of the series' newest sample.
+    /// - Returns: false if there is no open chunk, if the chunk is full, or if the sample is in a later window.
     @inline(__always)
     func push(timestamp: Int64, value: Double, in arena: inout CellArena) -> Bool {
         let delta = UInt64(bitPattern: timestamp &- pointee.newest)

@@ -38,7 +38,7 @@ package enum JSON: Sendable, Equatable {
     /// The string value of an object's member; empty if the member is missing or is not a string.
     package func text(of name: String) -> String { self[name]?.string ?? "" }
 
-    /// The member of an object; nil if there is none.
+    /// The value of the object's member with this name; nil if there is no such member.
     package subscript(name: String) -> JSON? {
         members.first { ByteString($0.name) == ByteString(name) }?.value
     }
@@ -76,7 +76,7 @@ package enum JSON: Sendable, Equatable {
 
     /// The value as text without white space.
     ///
-    /// - Parameter isUnsafe: Which characters to escape besides those that JSON requires.
+    /// - Parameter isUnsafe: Returns true for a character that must be escaped even though JSON does not require it.
     package func text(escaping isUnsafe: (Unicode.Scalar) -> Bool = { _ in false }) -> String {
         var text = ""
         write(to: &text, isUnsafe)

@@ -43,7 +43,9 @@ package struct JSONReader {
         return String(validating: units, as: UTF16.self).map { Array($0.utf8) } ?? bytes
     }
 
-    /// Skips a comma, and returns whether another item follows.
+    /// Consumes a comma if one comes next, and returns whether another array element or object member follows.
+    ///
+    /// - Parameter end: The closing bracket or brace, which may follow a trailing comma in lenient mode.
     private mutating func hasItem(before end: Character) -> Bool {
         skip(",") && !(isLenient && next() == end.asciiValue)
     }
@@ -164,7 +166,7 @@ package struct JSONReader {
         throw failure
     }
 
-    /// The character of an escape sequence, after its backslash.
+    /// Reads the rest of an escape sequence after its backslash, and returns the decoded character.
     private mutating func escaped() throws(Failure) -> Character {
         for (letter, character) in [
             ("\"", "\""), ("\\", "\\"), ("/", "/"), ("b", "\u{8}"), ("f", "\u{C}"), ("n", "\n"),

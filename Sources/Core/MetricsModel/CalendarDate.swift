@@ -2,7 +2,8 @@
 package struct CalendarDate {
     /// 2000-01-01 in milliseconds since the Unix epoch, the earliest plausible time of a sample.
     ///
-    /// Earlier timestamps are usually in seconds, or were not set.
+    /// An earlier timestamp usually means that the client sent seconds instead of milliseconds, or did not set the
+    /// timestamp.
     package static let year2000: Int64 = 946_684_800_000
 
     package let year: Int64
@@ -20,8 +21,8 @@ package struct CalendarDate {
 
     /// Creates the date from seconds since the Unix epoch.
     ///
-    /// The days since 0000-03-01 are split into eras of 400 years, which all have 146 097 days; years start in March,
-    /// so that a leap day is the last of its year.
+    /// The calculation counts days from 0000-03-01 and splits them into eras of 400 years, which all have 146 097 days.
+    /// It treats March as the first month, so that a leap day is the last day of its year.
     package init(seconds: Int64) {
         let days = seconds.flooredDivision(by: 86_400)
         let secondOfDay = (seconds % 86_400 + 86_400) % 86_400

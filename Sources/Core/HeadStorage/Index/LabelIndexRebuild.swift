@@ -6,7 +6,9 @@ internal import MetricsModel
 /// taken into account.
 struct LabelIndexRebuild: ~Copyable {
     private var fresh = LabelIndex()
-    /// The next serial of the old index to look at.
+    /// The serial in the old index at which copying continues.
+    ///
+    /// A serial is the sequence number that a ``LabelIndex`` gives to a series when the series is added.
     private var next: UInt32 = 0
     /// The serial of each series in the new index, by series number.
     private var serials: [UInt32] = []
@@ -32,7 +34,7 @@ struct LabelIndexRebuild: ~Copyable {
 
     /// Removes a series from the new index, because it was removed from the old index.
     mutating func remove(_ serial: UInt32, number: UInt32) {
-        // The rebuild has not begun, or has not reached this series.
+        // The series has not been copied yet, so the new index has nothing to remove.
         guard serial < next else { return }
         fresh.remove(serials[Int(number)])
         serials[Int(number)] = Self.none

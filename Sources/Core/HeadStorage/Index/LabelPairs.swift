@@ -23,7 +23,7 @@ struct LabelPairs: ~Copyable {
     private(set) var names: [Name] = []
     private(set) var pairs: [Pair] = []
     private(set) var arena = CellArena()
-    /// The name number plus one, indexed by symbol; 0 if the symbol is not a name.
+    /// For each string in the ``SymbolTable``, its index in ``names`` plus one; 0 if the string is not a label name.
     private var nameNumbers: [UInt32] = []
     /// A hash table keyed by name and value; each slot holds a pair number plus one, or 0 if it is free.
     private var slots: [UInt32] = []
@@ -72,7 +72,7 @@ struct LabelPairs: ~Copyable {
         return number
     }
 
-    /// Records that a series has a pair.
+    /// Adds the serial of a series to the postings of a label pair.
     ///
     /// The serial must be higher than all earlier ones.
     mutating func post(_ serial: UInt32, to pair: UInt32) {

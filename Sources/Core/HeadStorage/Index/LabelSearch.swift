@@ -8,9 +8,14 @@ public struct LabelSearch: Sendable {
     let name: UInt32?
     /// The series to search.
     var series: SeriesSearch
-    /// For each label name by its number, or each value by its position, whether it was found.
+    /// Whether each label name or value has been found.
+    ///
+    /// The array is indexed by name number in a search for names, and by ``LabelPairs/Pair/place`` in a search for
+    /// values.
     var isFound: [Bool] = []
-    /// The position of the label in each shape; see ``LabelShapes/findPositions(of:into:)``.
+    /// For each shape (the set of label names of a series), the index of the label ``name`` in that shape.
+    ///
+    /// See ``LabelShapes/findPositions(of:into:)``.
     var positions: [Int32] = []
     /// The index of the next name or value to probe; nil when probing is done.
     ///
@@ -40,9 +45,9 @@ public struct LabelSearch: Sendable {
 
     /// The approximate number of series that are probed for one name or value before all series are searched.
     static let probeCount = 32
-    /// The minimum number of a label's values from which series are picked to probe the label's name.
+    /// The minimum number of values that are tried when a label name is probed.
     ///
-    /// If the label has fewer values, series are picked from all of them.
+    /// A probe checks a few series of each value that it tries. If the label has fewer values, all of them are tried.
     static let probedPairs = 8
     /// If a name or value has at most this many series, all of them are probed, which is faster than searching every
     /// series of the head.

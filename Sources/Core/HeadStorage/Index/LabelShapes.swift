@@ -14,7 +14,9 @@ struct LabelShapes {
     /// The numbers of the label names in a shape.
     subscript(number: UInt32) -> [UInt32] { shapes[Int(number)] }
 
-    /// Appends the index of `name` in each shape that `positions` does not cover yet; −1 if the shape lacks the name.
+    /// Extends `positions`, which holds the index of the label `name` in each shape, to cover all shapes.
+    ///
+    /// The entry is −1 for a shape that lacks the name.
     func findPositions(of name: UInt32, into positions: inout [Int32]) {
         for shape in shapes[positions.count...] {
             positions.append(shape.firstIndex(of: name).map { Int32($0) } ?? -1)

@@ -2,9 +2,9 @@ internal import MetricsModel
 
 /// The serials (sequence numbers in the ``LabelIndex``) of all series with one label pair, ascending.
 ///
-/// Each serial is stored as its difference from the previous one, in a chain of cells.
+/// Each serial is stored as its difference from the previous one, in a chain of ``CellArena`` cells.
 ///
-/// A series takes one or two bytes in each list that contains it. A list with a single serial needs no cell.
+/// A series usually takes one or two bytes in each list that contains it. A list with a single serial needs no cell.
 struct PostingList {
     private(set) var count: UInt32 = 0
     /// The highest serial; 0 if the list is empty.

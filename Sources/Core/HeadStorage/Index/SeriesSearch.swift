@@ -67,9 +67,9 @@ public struct SeriesSearch: Sendable {
     }
 }
 
-/// The results of a matcher for the values of its label.
+/// Tests series against one matcher, and caches the result for each value of the matcher's label.
 ///
-/// Each value is tested only once.
+/// The matcher is evaluated only once for each value.
 struct PairTest: Sendable {
     let matcher: LabelMatcher
     /// Number of the label name; nil if no series has the label.

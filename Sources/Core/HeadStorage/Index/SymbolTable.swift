@@ -3,8 +3,8 @@ internal import MetricsModel
 
 /// Interns label names and values, identifying each string by a number.
 ///
-/// Each string is stored once. The strings are in pages, because a single array would double in size when it grows. For
-/// a tenant with long labels, one write could then double the memory usage.
+/// Each string is stored once. The strings are stored in pages, because a single array would double in size when it
+/// grows. With a single array, one write could double the memory usage of a tenant that has long labels.
 ///
 /// The table is `Sendable` because it cannot be copied, and only its mutating methods write to its pages.
 struct SymbolTable: ~Copyable, @unchecked Sendable {
@@ -14,7 +14,10 @@ struct SymbolTable: ~Copyable, @unchecked Sendable {
     private(set) var textSize = 0
     /// The page of each string, and its end in that page.
     private var ends = PagedTable<(page: UInt32, offset: UInt32)>(pageShift: 10)
-    /// A hash table; each slot holds the high 32 bits of a string's hash and its number plus one, or 0 if it is free.
+    /// A hash table for finding the number of a string.
+    ///
+    /// The upper half of a slot holds the high 32 bits of the string's hash, and the lower half holds the string's
+    /// number plus one. A free slot is 0.
     private var slots: [UInt64] = []
 
     /// The minimum and maximum size of a page in bytes; a longer string gets a page of its own.

@@ -18,7 +18,7 @@ package struct ValueScan: Sendable {
 
     package var isFinished: Bool { rest.isEmpty }
 
-    /// Calls the body with each value of the last slice.
+    /// Calls the body with each value of the slice that was copied most recently.
     package func forEachValue(_ body: (UnsafeBufferPointer<UInt8>) throws -> Void) rethrows {
         try bytes.withUnsafeBufferPointer { bytes in
             var start = 0

@@ -40,7 +40,7 @@ private struct ByteKey {
     let index: Int
     private let start: Int
     private let end: Int
-    /// The first bytes as numbers, most significant first, padded with zeros.
+    /// The first 16 bytes of the string as two big-endian integers; a shorter string is padded with zeros.
     private var prefix: (UInt64, UInt64) = (0, 0)
 
     init(_ bytes: ArraySlice<UInt8>, index: Int) {

@@ -3,12 +3,16 @@ internal import MetricsModel
 
 /// Closed chunks of series.
 extension Head {
-    /// The series' newest closed chunk, skipping the chunks of a finished cut that have not been freed yet.
+    /// Returns the series' newest closed chunk; nil if there is none.
+    ///
+    /// Chunks that belong to a finished cut and are only waiting to be freed are skipped.
     func newestChunk(of number: UInt32) -> (chunk: UInt32, header: ClosedChunks.Header)? {
         chunk(records[number].pointee.chunks)
     }
 
-    /// The given chunk or the next older one, skipping the chunks of a finished cut that have not been freed yet.
+    /// Returns the first chunk that is still in use, starting at `chunk` and moving to older chunks of its series.
+    ///
+    /// A chunk is out of use if it belongs to a finished cut and is only waiting to be freed.
     func chunk(_ chunk: UInt32) -> (chunk: UInt32, header: ClosedChunks.Header)? {
         var candidate = chunk
         while candidate != CellArena.none {

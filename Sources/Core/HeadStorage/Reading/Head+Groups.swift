@@ -42,9 +42,9 @@ extension Head {
 
     /// Continues a search, and calls the body for each matching series that has a float sample in the search's range.
     ///
-    /// - Parameter body: Gets the series' fingerprint, the time of its newest float in the range, and its group. The
-    ///   group is nil if that float is a staleness marker.
-    /// - Returns: false if the newest sample of a series may be a histogram.
+    /// - Parameter body: Receives the series' fingerprint, the timestamp of its newest float sample in the range, and
+    ///   its values for the grouping labels `names`. The label values are nil if that sample is a staleness marker.
+    /// - Returns: False if any series was skipped because its newest sample may be a histogram.
     @inline(__always)
     public func visitNewest(
         _ search: inout SeriesSearch,
@@ -118,7 +118,7 @@ extension Head {
     }
 }
 
-/// The count of a head's series that have the same values for the grouping labels.
+/// A group of series that have the same values for the grouping labels, with the number of series in the group.
 public struct SeriesGroup: Sendable {
     /// The maximum number of grouping labels that fit into ``Values``.
     public static let maximumLabelCount = 2
@@ -134,7 +134,9 @@ public struct SeriesGroup: Sendable {
         first = min(first, other.first)
     }
 
-    /// For each grouping label, the position of its value among the label's values, plus one; 0 if the label is absent.
+    /// The values of a group's labels, encoded as one number for each grouping label.
+    ///
+    /// The number is the value's position among all values of that label, plus one. It is 0 if the label is absent.
     public struct Values: Sendable, Hashable {
         private var bits: UInt64 = 0
 

@@ -26,8 +26,9 @@ extension Head {
         if let next = search.next {
             search.next = probe(&search, from: next, limit: limit)
             if search.next == nil, !search.undecided.isEmpty {
-                // Some names or values are still undecided, so all series are searched. The search begins with the
-                // newest series, because they have the most samples.
+                // Probing could not decide for some names or values whether they have samples in the range, so all
+                // series are searched. The newest series come first, because they are the most likely to have recent
+                // samples.
                 search.series = self.search([], search.series.range).reversed
             }
         } else {
@@ -43,7 +44,7 @@ extension Head {
 
     /// Copies about `size` bytes of the names or values found.
     ///
-    /// - Returns: The copies, and the position from which to continue; nil at the end.
+    /// - Returns: The copied strings, and the `start` for the next call. `next` is nil if no strings remain.
     package func strings(
         of search: LabelSearch,
         from start: Int,
@@ -100,9 +101,10 @@ extension Head {
         return LabelSearch(name: name, series: emptySearch(range), next: 0)
     }
 
-    /// For each name or value, checks whether some of its series have samples.
+    /// Probes each label name or value from index `start` on, by checking whether a few of its series have samples in
+    /// the range.
     ///
-    /// - Returns: The position from which to continue; nil at the end.
+    /// - Returns: The index from which to continue after about `limit` series were checked; nil at the end.
     private func probe(_ search: inout LabelSearch, from start: Int, limit: Int) -> Int? {
         guard let name = search.name else { return probeNames(&search, from: start, limit: limit) }
         let pairs = labelIndex.pairs.names[Int(name)].pairs
@@ -158,7 +160,7 @@ extension Head {
         /// A series has samples; the value is its serial.
         case found(UInt32)
         case none
-        /// None of the probed series has samples, but there are more series.
+        /// None of the probed series has samples, but some series were not probed.
         case undecided
     }
 
@@ -226,7 +228,7 @@ extension Head {
         labelIndex.number(of: serial).map { hasSamples($0, in: range) } ?? false
     }
 
-    /// Whether the series with any of the given label pairs are few enough to check them all.
+    /// Whether so few series have the given label pairs that probing can check all of these series.
     private func areFew(_ pairs: ArraySlice<UInt32>) -> Bool {
         var count = 0
         for pair in pairs {

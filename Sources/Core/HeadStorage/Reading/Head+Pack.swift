@@ -104,7 +104,7 @@ extension Head {
     /// The number of series whose chunks are prefetched together.
     private static let fetchedCount = 16
 
-    /// The size in bytes at which a new page begins; offsets in a page have 32 bits.
+    /// The size limit of a page in bytes, which keeps the offsets in a page within 32 bits.
     private static let pageSize = 64 << 20
 
     private static func takePage(
@@ -206,7 +206,8 @@ extension Head {
         var copies = ChainCopies()
         var lists: [UInt32] = []
         return SeriesPage(found.map { ($0.fingerprint, $0.size) }) { index, writer in
-            // Chunk bytes are copied in batches, which must be complete when the last item is written.
+            // `copies` defers the copying of chunk bytes and does it in batches. After the last item, the remaining
+            // bytes must be copied.
             defer { if index == found.count - 1 { copies.finish(in: chunks.arena) } }
             let candidate = found[found.startIndex + index]
             if index % Self.fetchedCount == 0 {

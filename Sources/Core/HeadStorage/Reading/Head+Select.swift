@@ -40,9 +40,10 @@ extension Head {
     /// Whether a search can be continued.
     public func isCurrent(_ search: SeriesSearch) -> Bool { search.generation == labelGeneration }
 
-    /// The next series that match and may have samples in the range, with their chunks, in no particular order.
+    /// Continues a search, and returns the next matching series that may have samples in the search's range.
     ///
-    /// Chunks that overlap the range are returned whole; open ones are returned as sample streams.
+    /// The series are in no particular order. Each comes with its chunks that overlap the range, which are not trimmed
+    /// to the range. An open chunk is normally returned as a sample stream, without being encoded again.
     ///
     /// - Parameter limit: How many candidates to look at.
     public func select(_ search: inout SeriesSearch, limit: Int) -> [HeadSeries] {
@@ -232,7 +233,7 @@ extension Head {
 }
 
 extension ClosedChunks.Header {
-    /// Whether the first or the last sample is in a range.
+    /// Whether the chunk's first or last sample is in the range.
     fileprivate func hasEnd(in range: TimeRange) -> Bool {
         range.contains(minTime) || range.contains(maxTime)
     }
@@ -245,7 +246,7 @@ extension [EncodedChunk] {
 }
 
 extension EncodedChunk {
-    /// Whether a sample is in a range; decodes the chunk.
+    /// Whether any sample of the chunk is in the range; this decodes the chunk.
     fileprivate func hasSamples(in range: TimeRange) -> Bool {
         var samples = SampleColumns()
         OwnChunks.decode(self, into: &samples)

@@ -22,9 +22,10 @@ extension Head {
         return found
     }
 
-    /// The chunks of series that were found before, in the given order, as ``select(_:limit:)`` returns them.
+    /// Reads the labels and chunks of series that ``find(_:limit:)`` returned, in the given order.
     ///
-    /// A series is omitted if it has left memory or has no samples in the range.
+    /// The chunks are the same as those that ``select(_:limit:)`` returns. A series is omitted if it has been removed
+    /// from the head or has no samples in the range.
     public func select(
         _ found: ArraySlice<FoundSeries>,
         in range: TimeRange
@@ -53,7 +54,9 @@ extension Head {
         return selected
     }
 
-    /// The series' current number; nil if it left memory, after which the number may belong to another series.
+    /// The series' current number; nil if the series is not in the head.
+    ///
+    /// The number stored in `series` may be out of date, because the number of a removed series is reused.
     private func number(of series: FoundSeries) -> UInt32? {
         isLive(series) ? series.number : find(series.fingerprint)
     }

@@ -10,7 +10,7 @@ public struct HeadSeries: Sendable, Equatable {
     public var chunks: [EncodedChunk]
 }
 
-/// One series of a cut in one window.
+/// The part of one series that a cut has set aside for flushing, limited to one window.
 public struct CutSeries: Sendable, Equatable {
     public var labels: Labels
     public var fingerprint: Fingerprint
@@ -19,9 +19,11 @@ public struct CutSeries: Sendable, Equatable {
     /// Whether the series has further chunks in the window, which are read separately.
     package var isPart = false
 
-    /// Writes the samples into columns: each kind in order of time, each timestamp once.
+    /// Decodes the chunks into `samples`.
     ///
-    /// - Parameter samples: Emptied first; its memory is used again.
+    /// The float samples and the histogram samples are each sorted by time, without duplicate timestamps.
+    ///
+    /// - Parameter samples: The buffer to fill. It is emptied first, and its memory is reused.
     public func decode(into samples: inout SampleColumns) {
         OwnChunks.merge(chunks, into: &samples)
     }

@@ -33,10 +33,11 @@ struct SeriesCounts {
 
     func count(ofSet index: Int) -> Int { setCounts[index] }
 
-    /// Records that a series was added or removed.
+    /// Updates the counts for a series that was added or removed.
     ///
-    /// - Parameter metric: The number of the series' `__name__` label pair in the label index; nil if it has no such
-    ///   label.
+    /// - Parameters:
+    ///   - step: 1 if the series was added, −1 if it was removed.
+    ///   - metric: The number of the series' `__name__` label pair in the label index; nil if it has no such label.
     mutating func change(by step: Int, metric: UInt32?, key: UnsafeBufferPointer<UInt8>) {
         if let metric, let count = metrics[metric] { metrics[metric] = count + step }
         guard !sets.isEmpty else { return }
@@ -114,7 +115,9 @@ extension Head {
         SeriesCounts.visit(sets, of: key) { body($0, seriesCounts.count(ofSet: $0)) }
     }
 
-    /// Records that a series was added or is about to be removed.
+    /// Updates the series counts for the series with this key.
+    ///
+    /// - Parameter step: 1 if the series was just added, −1 if it is about to be removed.
     mutating func noteSeries(_ step: Int, key: UnsafeBufferPointer<UInt8>) {
         seriesCounts.change(by: step, metric: labelIndex.metricPair(of: key), key: key)
     }

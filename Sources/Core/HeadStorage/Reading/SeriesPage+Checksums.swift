@@ -15,8 +15,8 @@ extension SeriesPage {
                     rebasing: bytes[(start + 4 + Int(keySize.littleEndian))..<Int(end)]
                 )
                 start = Int(end)
-                // The fingerprint is mixed in by a second hash. Passing it as the seed of the chunks' hash would be
-                // slower, because for long inputs XXH3 derives a new secret from each seed.
+                // A second hash combines the hash of the chunks with the fingerprint. Using the fingerprint as the seed
+                // of the first hash would be slower, because for long inputs XXH3 derives a new secret from each seed.
                 let pair = SIMD2(engram_xxh3_64(chunks.baseAddress, chunks.count), fingerprint.low)
                 return withUnsafeBytes(of: pair) { engram_xxh3_64($0.baseAddress, $0.count) }
             }

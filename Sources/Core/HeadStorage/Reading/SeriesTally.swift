@@ -1,6 +1,6 @@
 public import MetricsModel
 
-/// Collects the labels of a head's series in columns, for counting them.
+/// Collects the labels of a head's series in columns, so that the series can be counted by label.
 ///
 /// The result is split into pieces, which are ``LabelColumns`` of limited size. Each piece stores each distinct label
 /// once. Labels are recognised by their numbers in the head, so no strings are compared.
@@ -13,9 +13,9 @@ public struct SeriesTally: Sendable {
     private var numbers: [UInt32] = []
     /// The head's numbers of the label pairs that the current piece contains.
     private var pairs: [UInt32] = []
-    /// Labels of the series that is being added.
+    /// The labels of the series that is being added, given as their numbers in the current piece.
     private var current: [UInt32] = []
-    /// Number of chunks that overlap the range.
+    /// The number of chunks of the added series that overlap the time range of the search.
     public private(set) var chunkCount = 0
     /// The time range from the earliest timestamp of the counted chunks to one past the latest; empty if no chunk was
     /// counted.
@@ -85,7 +85,7 @@ public struct SeriesTally: Sendable {
 }
 
 extension Head {
-    /// Adds the next series that match and have samples in the range.
+    /// Continues a search, and adds to `tally` the matching series that have samples in the search's range.
     ///
     /// - Parameter limit: How many candidates to look at.
     public func count(_ search: inout SeriesSearch, into tally: inout SeriesTally, limit: Int) {

@@ -25,7 +25,7 @@ struct CellArena: ~Copyable, @unchecked Sendable {
     /// The initial number of cells in the first page, which grows to full size before a second page is added.
     private static let smallestCapacity: UInt32 = 16
 
-    /// The maximum number of bytes by which the arena grows when `count` cells are taken.
+    /// An estimate of the number of bytes by which the arena grows when `count` cells are taken.
     ///
     /// If the cells need more than one page, the size is rounded up to whole pages.
     static func size(ofCells count: Int) -> Int {
@@ -40,7 +40,8 @@ struct CellArena: ~Copyable, @unchecked Sendable {
         var used: UInt32 = 0
         /// Number of cells that were used at least once; all cells after them are free.
         var touched: UInt32 = 0
-        /// Index of the first free cell among the touched ones, plus one; 0 if there is none.
+        /// The start of the page's list of freed cells: the index of its first cell plus one, or 0 if the list is
+        /// empty.
         var free: UInt32 = 0
     }
 
@@ -91,7 +92,7 @@ struct CellArena: ~Copyable, @unchecked Sendable {
 
     /// Takes a free cell, whose content is undefined.
     mutating func take() -> UInt32 {
-        // Cell 0 is never used: its number means "no cell".
+        // The first page is added separately, because it reserves cell 0, whose number means "no cell".
         if pages.isEmpty { addPage() }
         let lowest = lowestPageWithRoom()
         if pages[lowest].memory == nil { allocate(lowest, capacity: Self.pageCapacity) }

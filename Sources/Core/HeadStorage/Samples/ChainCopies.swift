@@ -26,7 +26,8 @@ struct ChainCopies {
     ///
     /// - Parameters:
     ///   - header: Bytes to skip in the first cell.
-    ///   - target: The destination; it must stay valid, and may be incomplete, until ``finish(in:)`` returns.
+    ///   - target: The destination, which must stay valid until ``finish(in:)`` returns. The bytes may not all be there
+    ///     before then.
     mutating func add(
         _ first: UInt32,
         header: Int,
@@ -49,9 +50,10 @@ struct ChainCopies {
         )
     }
 
-    /// Copies a chain of `count` full cells in reverse cell order.
+    /// Copies the payloads of a chain of `count` full cells so that the chain's first cell comes last in `target`.
     ///
-    /// - Parameter target: The destination; it must stay valid, and may be incomplete, until ``finish(in:)`` returns.
+    /// - Parameter target: The destination, which must stay valid until ``finish(in:)`` returns. The bytes may not all
+    ///   be there before then.
     mutating func add(
         reversed first: UInt32,
         count: Int,
@@ -89,7 +91,7 @@ struct ChainCopies {
                 var copy = copies[index]
                 let source = arena.address(copy.cell)
                 if copy.left >= CellArena.payloadSize {
-                    // Two overlapping fixed-size moves avoid a call to `memcpy`.
+                    // Two overlapping copies of 32 bytes cover the 60 bytes of payload without a call to `memcpy`.
                     let start = source.load(as: SIMD32<UInt8>.self)
                     let rest = source.loadUnaligned(fromByteOffset: 28, as: SIMD32<UInt8>.self)
                     copy.target.storeBytes(of: start, as: SIMD32<UInt8>.self)

@@ -1,14 +1,13 @@
 internal import ChunkCoding
 internal import Glibc
 
-/// Stores the closed chunks of a head, which take no more samples.
+/// Stores the closed chunks of a head; a chunk is closed when no more samples can be appended to it.
 ///
-/// Their bytes are in the cells of an arena.
-///
-/// A chunk is a chain of cells with a header in front, and is identified by the number of its first cell. The chunks of
-/// a series form a list in descending order of their start, so that a search begins at the newest one.
+/// Each chunk is stored as a chain of ``CellArena`` cells with a header in front, and is identified by the number of
+/// its first cell. The chunks of a series form a linked list in descending order of their start time, so that a search
+/// begins at the newest chunk.
 struct ClosedChunks: ~Copyable {
-    /// The cells of all chunks; open chunks take theirs from here, too.
+    /// The arena that holds the cells of all chunks, including those of open chunks.
     var arena = CellArena()
 
     /// The header in a chunk's first cell.
@@ -49,10 +48,10 @@ struct ClosedChunks: ~Copyable {
         arena.address(chunk).assumingMemoryBound(to: Header.self)
     }
 
-    /// Adds a chunk to the list of a series.
+    /// Adds a chunk to a series' linked list of chunks.
     ///
-    /// - Parameter list: The series' newest chunk.
-    /// - Returns: The new chunk.
+    /// - Parameter list: The start of the list, which is the number of the series' newest chunk.
+    /// - Returns: The number of the new chunk.
     @discardableResult
     mutating func insert(_ chunk: EncodedChunk, into list: inout UInt32) -> UInt32 {
         chunk.bytes.withUnsafeBytes {
@@ -60,13 +59,13 @@ struct ClosedChunks: ~Copyable {
         }
     }
 
-    /// Adds a chunk to the list of a series.
+    /// Adds a chunk to a series' linked list of chunks.
     ///
     /// - Parameters:
     ///   - minTime: Timestamp of the first sample, ms.
     ///   - maxTime: Timestamp of the last sample, ms.
-    ///   - list: The series' newest chunk.
-    /// - Returns: The new chunk.
+    ///   - list: The start of the list, which is the number of the series' newest chunk.
+    /// - Returns: The number of the new chunk.
     mutating func insert(
         _ bytes: UnsafeRawBufferPointer,
         count: Int,

@@ -1,12 +1,14 @@
 public import MetricsModel
 
-/// The newest exemplars of one tenant in memory, up to a limit.
+/// A ring buffer that keeps the newest exemplars of one tenant in memory, up to a limit.
 ///
 /// Once the ring is full, each new exemplar replaces the oldest one.
 ///
-/// The rules are those of Prometheus. An exemplar is a duplicate if its series already has one with the same
-/// labels, time and value; it is out of order if it is older than the newest one of its series. An exemplar is
-/// *pending* until it is stored in a block.
+/// Like Prometheus, the ring refuses duplicate and out-of-order exemplars. An exemplar is a duplicate if its series
+/// already has one with the same labels, time and value. It is out of order if it is older than the newest exemplar of
+/// its series.
+///
+/// An exemplar is *pending* until it is stored in a block.
 public struct ExemplarRing: Sendable {
     private struct Entry: Sendable {
         var exemplar: Exemplar
@@ -66,10 +68,10 @@ public struct ExemplarRing: Sendable {
 
     // MARK: Appending
 
-    /// Adds an exemplar, unless the ring's rules refuse it.
+    /// Adds an exemplar, unless it is a duplicate, it is out of order, or ``limit`` is 0.
     ///
     /// - Parameters:
-    ///   - labels: Returns the labels of the series; called only for its first exemplar.
+    ///   - labels: Returns the labels of the series; called only if the series has no other exemplar in the ring.
     ///   - segment: The log segment that will contain the exemplar.
     public mutating func append(
         _ exemplar: Exemplar,
@@ -312,7 +314,7 @@ public enum ExemplarOutcome: Sendable, Equatable {
 public struct PendingExemplars: Sendable {
     /// The exemplars by series, in order of time.
     public fileprivate(set) var exemplars: [Fingerprint: [Exemplar]] = [:]
-    /// All exemplars are before this time.
+    /// The exclusive upper bound on the timestamps of ``exemplars``.
     fileprivate let end: Int64
     /// The ring's next sequence number when this value was made; exemplars from that number on are not included.
     fileprivate let sequence: UInt64

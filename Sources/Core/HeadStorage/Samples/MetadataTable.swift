@@ -2,8 +2,8 @@ public import MetricsModel
 
 /// Metadata of one tenant's metrics, up to a limit.
 ///
-/// A metric has several entries if its senders disagree. When a metric has reached its limit of entries, a new entry
-/// replaces an old entry that no sender has repeated for some time.
+/// A metric has several entries if clients send different types, help texts or units for it. When a metric has reached
+/// its limit of entries, a new entry can only replace an entry that no client has sent again for the time ``silence``.
 public struct MetadataTable: Sendable {
     private struct Entry: Sendable {
         var seen: SeenMetadata

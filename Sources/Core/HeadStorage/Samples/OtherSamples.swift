@@ -31,8 +31,8 @@ struct OtherSamples {
     var size: Int {
         let times = columns.timestamps.capacity + columns.values.capacity
         let starts = columns.startTimestamps.capacity + columns.histograms.startTimestamps.capacity
-        // The stride counts twice to allow for unused slots in the dictionary `Head.others`, which is at least half
-        // empty just after it has grown.
+        // Values of this type are stored in the dictionary `Head.others`, which is at least half empty just after it
+        // has grown. The stride is counted twice to allow for the unused slots.
         return 2 * MemoryLayout<OtherSamples>.stride + histogramSize
             + columns.histograms.values.capacity * MemoryLayout<Histogram>.stride
             + (newestHistogram?.allocatedSize(sharingWith: columns.histograms.values.last) ?? 0)
@@ -83,7 +83,7 @@ struct OtherSamples {
 
     func contains(in range: TimeRange) -> Bool { columns.contains(in: range) }
 
-    /// The samples as chunks, in order of their start.
+    /// Encodes the samples as chunks, which are sorted by their first timestamp.
     ///
     /// No chunk crosses the border of a window.
     func chunks(_ settings: HeadSettings) -> [EncodedChunk] { columns.chunks(settings) }

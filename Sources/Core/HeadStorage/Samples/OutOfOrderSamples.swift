@@ -10,7 +10,7 @@ struct OutOfOrderSamples {
     /// Bytes allocated.
     var size: Int { 64 + (timestamps.capacity + values.capacity) * 8 }
 
-    /// The bits of the value at a timestamp.
+    /// The bit pattern of the float value at a timestamp; nil if there is no sample at that timestamp.
     func value(at timestamp: Int64) -> UInt64? {
         let index = position(of: timestamp)
         guard index < count, timestamps[index] == timestamp else { return nil }

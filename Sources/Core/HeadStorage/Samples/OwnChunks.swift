@@ -1,7 +1,9 @@
 internal import ChunkCoding
 internal import MetricsModel
 
-/// Decodes chunks that this head has encoded itself: if that fails, it is a bug.
+/// Decodes chunks that the head has encoded itself.
+///
+/// A failure to decode such a chunk can only be a bug, so the functions trap instead of throwing.
 enum OwnChunks {
     /// Appends the samples of a chunk to the columns.
     static func decode(_ chunk: EncodedChunk, into samples: inout SampleColumns) {
@@ -12,7 +14,9 @@ enum OwnChunks {
         }
     }
 
-    /// Writes the samples of all chunks into columns: each kind in order of time, each timestamp once.
+    /// Replaces the contents of `samples` with the decoded samples of all chunks.
+    ///
+    /// The float samples and the histogram samples are each sorted by time, without duplicate timestamps.
     static func merge(_ chunks: [EncodedChunk], into samples: inout SampleColumns) {
         samples.removeAll()
         for chunk in chunks { decode(chunk, into: &samples) }

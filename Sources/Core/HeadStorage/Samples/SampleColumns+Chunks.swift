@@ -1,9 +1,9 @@
 internal import ChunkCoding
 internal import MetricsModel
 
-/// Operations of the head on columns of samples.
+/// Searches, splits and encodes columns of samples for the head.
 ///
-/// The timestamps of each kind are ascending.
+/// The timestamps of the float samples must be ascending, and so must those of the histogram samples.
 extension SampleColumns {
     func value(at timestamp: Int64) -> KnownValue? {
         let float = timestamps.position(of: timestamp)
@@ -54,7 +54,7 @@ extension SampleColumns {
         }
     }
 
-    /// The samples as chunks, in order of their start.
+    /// Encodes the samples as chunks, which are sorted by their first timestamp.
     ///
     /// No chunk crosses the border of a window or has more samples than allowed.
     func chunks(_ settings: HeadSettings) -> [EncodedChunk] {

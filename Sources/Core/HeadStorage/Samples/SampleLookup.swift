@@ -2,10 +2,13 @@ internal import CHashing
 internal import ChunkCoding
 internal import MetricsModel
 
-/// A cache with which a head quickly checks whether it already has an out-of-order or repeated sample.
+/// A cache with which a head quickly checks whether it already has a sample at a given timestamp.
 ///
-/// Without the cache, each check decodes all chunks around the sample's timestamp, so appending samples in random order
-/// takes quadratic time. The cache affects only speed, and is emptied whenever samples leave memory.
+/// The head needs this check for out-of-order and repeated samples. Without the cache, each check would decode all
+/// chunks around the timestamp, so appending samples in random order would take quadratic time.
+///
+/// The cache holds lookup tables, each for one series and one window. It affects only speed, and is emptied whenever
+/// samples leave memory.
 struct SampleLookup {
     /// Identifies the lookup table for one series and one window.
     struct Key: Hashable {
@@ -15,8 +18,7 @@ struct SampleLookup {
 
     /// Identifies a chunk by its series, time range and sample count.
     ///
-    /// Two chunks that agree in these fields have the same samples, unless samples were removed from the series in
-    /// between.
+    /// A name refers to the same samples until samples are removed from the series.
     typealias ChunkName = (series: UInt32, minTime: Int64, maxTime: Int64, count: Int)
 
     private struct Table {
@@ -57,8 +59,9 @@ struct SampleLookup {
     /// The approximate number of bytes allocated.
     var size: Int { entryCount * Self.entrySize + samples.memorySize }
 
-    /// The number of entries that may still be added; the limit keeps tables from growing much faster than samples
-    /// arrive.
+    /// The number of entries that may still be added to the tables.
+    ///
+    /// Each lookup raises the limit a little, so the tables cannot grow much faster than samples arrive.
     var room: Int { Self.freeCount + lookupCount - entryCount }
 
     /// The timestamp up to which the table of a window has all samples; `Int64.min` if there is no table.
@@ -72,9 +75,13 @@ struct SampleLookup {
     /// The number of entries that a copied chunk of `size` bytes counts as.
     static func entryCount(ofCopy size: Int) -> Int { 2 + size / entrySize }
 
-    /// Selects as many chunks as possible that do not overlap each other and start after the table's copied chunks.
+    /// Chooses the chunks to copy into the table for `key`.
     ///
-    /// - Returns: Their indexes in `times`, in order of time.
+    /// It chooses as many chunks as possible that do not overlap each other and that start after the end of the chunks
+    /// already in the table.
+    ///
+    /// - Parameter times: The first and last timestamp of each candidate chunk.
+    /// - Returns: The indexes in `times` of the chosen chunks, in order of time.
     func separate(_ times: [(first: Int64, last: Int64)], _ key: Key) -> [Int] {
         var end = tables[key]?.chunkEnds.last ?? .min
         return times.indices.sorted { times[$0].last < times[$1].last }.filter { index in
@@ -113,9 +120,9 @@ struct SampleLookup {
         chunk = nil
     }
 
-    /// Makes a table complete up to a later timestamp.
+    /// Adds samples to the table for `key`, so that the table has all samples up to the timestamp `end`.
     ///
-    /// - Parameter chunks: The chunks that contain all samples of the window that the table lacks.
+    /// - Parameter chunks: Chunks that together contain every sample that is missing from the table.
     mutating func extend(_ key: Key, through end: Int64, with chunks: [EncodedChunk]) {
         let copied = separate(chunks.map { ($0.minTime, $0.maxTime) }, key)
         var table = tables.removeValue(forKey: key) ?? Table()

@@ -77,7 +77,8 @@ package struct ByteReader<Failure: ByteReadingError> {
 /// The errors that all our formats have in common.
 @usableFromInline
 package protocol ByteReadingError: Error {
-    /// A field of `needed` bytes starts at `offset`, where only `available` are left.
+    /// The error for input that ends too early: a field of `needed` bytes starts at `offset`, but only `available`
+    /// bytes are left.
     static func truncated(offset: Int, needed: Int, available: Int) -> Self
     /// A varint at `offset` is longer than ten bytes or does not fit 64 bits.
     static func varintTooLong(offset: Int) -> Self

@@ -1,7 +1,7 @@
 /// The error for an invalid encoding of a histogram, exemplar or metadata; offsets count from the start of the input.
 public enum StoredBytesError: Error, Equatable, Sendable {
     case truncated(offset: Int)
-    /// The field that begins or ends at the offset has a value that no writer produces.
+    /// The named field has a value that is never written; `offset` is either the start or the end of that field.
     case invalidField(String, offset: Int)
 }
 

@@ -12,7 +12,8 @@ extension String {
     }
 
     package var simpleLowercased: String {
-        // Only `İ` has a full mapping of several scalars: `i`, followed by a combining dot.
+        // `İ` is the only character whose full lower-case mapping has several scalars: `i` and a combining dot. Its
+        // simple mapping is the first of these scalars.
         mapScalars { $0.properties.lowercaseMapping.unicodeScalars.first ?? $0 }
     }
 

@@ -1,6 +1,9 @@
-/// Encodes a number with seven bits in each byte, lowest first; the top bit says that another byte follows.
+/// Encodes and decodes varints, which store a number in groups of seven bits, least significant group first.
 ///
-/// Callers pass their buffer as a closure. The functions are always inlined, so they are fit for per-sample loops.
+/// Each byte holds one group, and its top bit is set if another byte follows.
+///
+/// Callers pass a closure that appends or reads one byte. The functions are always inlined, so they are fast enough for
+/// per-sample loops.
 @usableFromInline
 package enum Varint {
     /// The number of bytes that a value takes, from 1 to 10.

@@ -8,7 +8,8 @@ internal import CHashing
 /// Two series of one tenant have the same fingerprint with a probability of 2⁻¹²⁸. Among a billion series, the
 /// probability of any collision is about 10⁻²¹.
 public struct Fingerprint: Sendable, Hashable, Comparable, BitwiseCopyable {
-    // Messages copy both halves as they are in memory, so the order of these fields matters.
+    // Network messages carry a fingerprint as a copy of its bytes in memory, so the order of these two fields must not
+    // change.
     public var high: UInt64
     public var low: UInt64
 
@@ -27,9 +28,9 @@ public struct Fingerprint: Sendable, Hashable, Comparable, BitwiseCopyable {
         self = labels.key.withUnsafeBytes { Fingerprint(seed: seed, key: $0) }
     }
 
-    /// The position of the series on the hash ring.
+    /// The position of the series on the hash ring, which is the top 32 bits of the fingerprint.
     ///
-    /// It depends on all labels.
+    /// The token therefore depends on all labels of the series.
     public var token: UInt32 { UInt32(truncatingIfNeeded: high &>> 32) }
 
     public static func < (left: Fingerprint, right: Fingerprint) -> Bool {

@@ -42,7 +42,8 @@ package struct KeyDifference {
 extension ByteReader {
     /// Reads a ``KeyDifference`` and applies it to `key`, which holds the previous key.
     ///
-    /// - Returns: The number of bytes shared with the previous key.
+    /// - Returns: The number of bytes that the new key shares with the previous key, in their common prefix and suffix
+    ///   together.
     @discardableResult
     package mutating func keyDifference(applyingTo key: inout [UInt8]) throws(Failure) -> Int {
         let prefix = Int(clamping: try varint())

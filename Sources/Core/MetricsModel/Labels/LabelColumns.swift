@@ -1,7 +1,7 @@
-/// The labels of some series in columns: each distinct label once, and for each series the indexes of its labels.
+/// The labels of several series, stored in columns.
 ///
-/// It is meant for counting or comparing the labels of many series, because no strings have to be created for each
-/// series.
+/// Each distinct label is stored once, and each series refers to its labels by their indexes. This layout suits
+/// counting or comparing the labels of many series, because no strings have to be created for each series.
 public struct LabelColumns: Sendable, Equatable {
     /// Names and values of the distinct labels without separators: the first name, its value, the second name,
     /// and so on.
@@ -24,7 +24,9 @@ public struct LabelColumns: Sendable, Equatable {
 
     public var seriesCount: Int { fingerprints.count }
 
-    /// Whether a size limit is reached: 4096 series, 64 Ki labels of all series together, or 256 KiB of strings.
+    /// Whether the columns have reached any of their size limits.
+    ///
+    /// The limits are 4096 series, 65 536 entries in ``labelNumbers``, and 256 KiB in ``strings``.
     public var isFull: Bool {
         seriesCount >= 4096 || labelNumbers.count >= 64 << 10 || strings.count >= 256 << 10
     }

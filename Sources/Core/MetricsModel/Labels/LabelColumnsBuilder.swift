@@ -9,7 +9,7 @@ public struct LabelColumnsBuilder: Sendable {
     /// The labels of the previous series, and of the one that is being added.
     private var previous: [UInt32] = []
     private var current: [UInt32] = []
-    /// Name and value of a label in one array, to be used as a key.
+    /// A scratch buffer in which the name and value of a label are joined to form a key of `numbers`.
     private var pair: [UInt8] = []
 
     public init() {}

@@ -2,8 +2,7 @@ internal import Glibc
 
 /// Reads the labels of a series key one after the other, without copying.
 ///
-/// It ends at the first byte that does not belong to a well-formed label; ``position`` is then the offset of
-/// that byte.
+/// The cursor stops at the first malformed label, and ``position`` is then the offset at which that label begins.
 public struct LabelCursor {
     @usableFromInline let bytes: UnsafeBufferPointer<UInt8>
     @usableFromInline var start = 0
@@ -61,21 +60,22 @@ public struct LabelCursor {
         return (name, UnsafeBufferPointer(rebasing: bytes[offset..<end]))
     }
 
-    /// Reads a tag and a length.
+    /// Reads the byte `tag` and the varint length that follows it, and returns the length.
     ///
-    /// Returns nil unless that many bytes follow before `end`.
+    /// Returns nil if the tag differs, if the varint is invalid, or if a field of that length would extend past `end`.
     private func field(_ tag: UInt8, _ offset: inout Int, _ end: Int) -> Int? {
         guard offset < end, bytes[offset] == tag else { return nil }
         offset += 1
         var length = 0
         var shift = 0
-        // Four bytes can express up to 256 MiB; no label set is larger.
+        // The varint is limited to four bytes, which allow lengths of up to 256 MiB. No label set is larger.
         while offset < end, shift < 28 {
             let byte = bytes[offset]
             offset += 1
             length |= Int(byte & 0x7f) << shift
             if byte < 0x80 {
-                // A padded varint is refused, because it would allow a second key for the same labels.
+                // A varint with redundant zero groups is refused, because the same labels could otherwise have two
+                // different series keys.
                 guard byte != 0 || shift == 0 else { return nil }
                 return length <= end - offset ? length : nil
             }

@@ -24,7 +24,8 @@ public struct LabelMatcher: Sendable, Hashable {
         case interruption(@Sendable () -> Bool)
     }
 
-    /// - Throws: The error of the regular expression, if `operation` needs one and `value` is invalid.
+    /// - Throws: A ``RegularExpressionError`` if `operation` is `=~` or `!~` and `value` is not a valid regular
+    ///   expression.
     public init(
         name: String,
         operation: Operation,
@@ -39,9 +40,7 @@ public struct LabelMatcher: Sendable, Hashable {
         }
     }
 
-    /// A matcher for one value.
-    ///
-    /// It cannot fail.
+    /// Creates an equality (`=`) matcher, which needs no regular expression and so cannot throw.
     public init(name: String, equals value: String) {
         self.name = name
         self.value = value
@@ -63,10 +62,11 @@ public struct LabelMatcher: Sendable, Hashable {
         return text.withUTF8 { matches($0) }
     }
 
-    /// About how many bytes its compiled regular expression takes; 0 without one.
+    /// The approximate size in bytes of the matcher's compiled regular expression; 0 if the matcher has none.
     package var programSize: Int { expression?.programSize ?? 0 }
 
-    /// The approximate number of bytes that its regular expression may take while it matches; 0 without one.
+    /// The approximate number of bytes that the matcher's regular expression may use during matching; 0 if the matcher
+    /// has none.
     package var memorySize: Int { expression?.memorySize ?? 0 }
 
     /// Whether testing one value can take milliseconds.
@@ -132,7 +132,7 @@ public struct LabelMatcher: Sendable, Hashable {
         }
     }
 
-    /// Whether every series is known to match, with or without the label.
+    /// Whether the matcher is known to accept every series, including series that lack the label.
     public var matchesEverything: Bool {
         operation == .matches && expression?.matchesEverything ?? false
     }

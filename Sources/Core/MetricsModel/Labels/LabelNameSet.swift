@@ -21,7 +21,8 @@ public struct LabelNameSet: Sendable, Hashable {
         guard let last = names.last else { return false }
         while let (name, _) = cursor.next() {
             if contains(name) { return true }
-            // The key's labels and `names` are both sorted, so no label after the last name can match.
+            // The key's labels and `names` are both sorted. Once the cursor has passed the last of `names`, no later
+            // label can match.
             guard last.withUnsafeBufferPointer({ compareBytes(name, $0) < 0 }) else { break }
         }
         return false

@@ -1,8 +1,10 @@
 /// The labels of one series, sorted by name and stored as the series key.
 ///
-/// The key has the bytes of a `TimeSeries` in remote write: for each label `0A len 0A n name 12 v value`, with lengths
-/// as varints. Prometheus sends labels in this form, and a series can be hashed, compared and stored without converting
-/// them. Creating a label set needs one allocation; reading it needs none.
+/// The key has the same bytes as the labels of a protobuf `TimeSeries` in remote write. Each label is encoded as `0x0A
+/// size 0x0A nameSize name 0x12 valueSize value`, with the sizes as varints. Prometheus sends labels in this form, so a
+/// series can be hashed, compared and stored without converting its labels.
+///
+/// Creating a label set needs one allocation; reading it needs none.
 public struct Labels: Sendable, Hashable {
     /// The canonical series key.
     public let key: [UInt8]
@@ -14,7 +16,7 @@ public struct Labels: Sendable, Hashable {
 
     /// Wraps bytes that are known to be a canonical key.
     ///
-    /// For all others use ``init(validating:)``.
+    /// Use ``init(validating:)`` for bytes that have not been checked.
     public init(unchecked key: [UInt8]) { self.key = key }
 
     /// Checks that the bytes are a canonical key: well-formed, with ascending names, and without empty names or

@@ -68,7 +68,8 @@ public enum SeriesKey {
         behind result: inout [UInt8]
     ) {
         var cursor = LabelCursor(key)
-        // The position of the label, or the position where it belongs.
+        // `begin..<end` is the byte range of the label `name` in `key`. If the key lacks that label, the range is empty
+        // and marks where to insert it.
         var begin = 0
         var end = 0
         while true {

@@ -9,7 +9,7 @@ struct GapMatcher: BitwiseCopyable {
     /// The minimum length of each gap in bytes.
     private let gaps: UnsafeBufferPointer<Int>
 
-    /// - Parameter shape: A shape with gaps.
+    /// - Parameter shape: The analysed pattern, which must have at least one gap.
     init(_ shape: PatternShape, in memory: PatternMemory) {
         let literals = shape.literals.map { LiteralBytes($0, in: memory) }
         precondition(literals.count == shape.gaps.count + 1 && literals.count > 1)

@@ -1,6 +1,6 @@
 internal import Glibc
 
-/// A literal that is compared with bytes without copying them.
+/// A literal part of a pattern, in a form that can be compared with a text without copying the text.
 ///
 /// The ``PatternMemory`` passed to `init` owns the bytes of the literal.
 struct LiteralBytes: BitwiseCopyable {

@@ -1,6 +1,9 @@
-/// A set of literals that looks up bytes without copying them: first by length, then by binary search.
+/// A set of literals in which a text can be looked up without being copied.
+///
+/// A lookup selects the literals that have the same length as the text, and does a binary search among them.
 struct LiteralSet: BitwiseCopyable {
-    /// The literals in order of length; those of the same length are sorted.
+    /// The bytes of all literals, concatenated in order of length; literals of the same length are sorted by their
+    /// bytes.
     private let bytes: UnsafeBufferPointer<UInt8>
     /// For each length, the offset in ``bytes`` of the first literal of that length; a last entry holds the size of
     /// ``bytes``.

@@ -30,9 +30,10 @@ struct LiteralText: Hashable, Sendable {
 
     var size: Int { bytes.count }
 
-    /// Whether case folding lets a non-ASCII letter match a letter of this text.
+    /// Whether this text can match a non-ASCII letter because case is ignored.
     ///
-    /// KELVIN SIGN matches k, and LONG S matches s.
+    /// This is true if the text ignores case and contains `k` or `s`, because Unicode folds KELVIN SIGN to `k` and LONG
+    /// S to `s`.
     var foldsBeyondASCII: Bool {
         casing == .folded
             && bytes.contains { $0 == UInt8(ascii: "k") || $0 == UInt8(ascii: "s") }

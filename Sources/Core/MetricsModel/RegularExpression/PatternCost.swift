@@ -22,7 +22,7 @@ package struct PatternCost {
         var chain = 0.0
     }
 
-    /// A group whose end has not been read.
+    /// A parenthesised group whose closing parenthesis has not been read yet.
     private struct Group {
         var alternatives = Part()
         var sequence = Part()
@@ -54,7 +54,10 @@ package struct PatternCost {
         expandedSize + min(Self.clamped(64 * whole.instructionCount), 24 << 20)
     }
 
-    /// Whether the pattern stays within ``maximumTreeSize`` and ``maximumChain``.
+    /// Whether the pattern is cheap enough to compile.
+    ///
+    /// The syntax tree must stay within ``maximumTreeSize``, and the optional elements must not cost more time than one
+    /// chain of length ``maximumChain``.
     package var isAcceptable: Bool {
         expandedSize <= Self.maximumTreeSize
             && whole.optionalCount * whole.chain <= Double(Self.maximumChain * Self.maximumChain)
@@ -83,7 +86,7 @@ package struct PatternCost {
             outer.append(group)
             group = Group()
             treeSize += Self.nodeSize
-            // This question mark begins flags or a name.
+            // A question mark right after `(` introduces flags or a group name, and is not a repetition.
             if rest.first == UInt8(ascii: "?") { rest.removeFirst() }
         case ")": if !outer.isEmpty { closeGroup() }
         case "|":
@@ -167,7 +170,7 @@ package struct PatternCost {
     }
 
     private mutating func repeatLast(times: Double, optional: Double) {
-        // This question mark only makes the repetition lazy.
+        // A question mark right after a repetition only makes it lazy, and is not another repetition.
         if rest.first == UInt8(ascii: "?") { rest.removeFirst() }
         treeSize += 2 * Self.nodeSize
         let (last, times) = (group.last, max(1, times))

@@ -1,4 +1,4 @@
-/// Owns the arrays that matching reads through pointers.
+/// Owns the arrays of a compiled pattern, which matchers such as ``GapMatcher`` read through unsafe pointers.
 ///
 /// Pointers avoid reference counting, which would make a search ten times slower.
 final class PatternMemory {

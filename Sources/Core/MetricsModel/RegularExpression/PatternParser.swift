@@ -1,11 +1,10 @@
 /// Parses patterns that can be matched without RE2.
 ///
-/// They contain only literals, escaped punctuation, groups, alternatives, `.*`, `.+`, the flags `i` and `s`,
-/// and anchors that have no effect.
+/// These patterns contain only literals, escaped punctuation, groups, alternatives, `.*`, `.+`, the flags `i` and `s`,
+/// and redundant `^` and `$` anchors. The parser returns nil for a pattern with any other syntax.
 ///
-/// The syntax is RE2's (github.com/google/re2/wiki/Syntax), with the rules that the whole text must match and that `.`
-/// matches newlines. The pattern must be valid for RE2. The parser returns nil if the pattern uses syntax that is not
-/// listed above.
+/// The pattern must be valid in RE2's syntax (github.com/google/re2/wiki/Syntax). It always has to match the whole
+/// text, and `.` also matches newlines.
 struct PatternParser {
     /// The maximum number of bytes that may be copied while the pattern is expanded into a flat list of alternatives.
     static let maximumExpansion = 1 << 16
@@ -66,7 +65,7 @@ struct PatternParser {
         return shapes
     }
 
-    /// Skips `^` at the beginning of an alternative of the whole pattern.
+    /// Skips `^` at the beginning of a top-level alternative, where it is redundant because the whole text must match.
     private mutating func skipStartAnchors() throws(NotUnderstood) {
         guard depth == 0 else { return }
         while next == UInt8(ascii: "^") {
@@ -75,7 +74,7 @@ struct PatternParser {
         }
     }
 
-    /// Skips `$` at the end of an alternative of the whole pattern.
+    /// Skips a redundant `$` at the end of a top-level alternative; throws if the `$` is anywhere else.
     private mutating func skipEndAnchor() throws(NotUnderstood) {
         position += 1
         guard depth == 0, next == nil || next == UInt8(ascii: "|") else { throw NotUnderstood() }
@@ -83,7 +82,7 @@ struct PatternParser {
 
     /// Reads `.*` or `.+`.
     ///
-    /// Whether they are greedy makes no difference.
+    /// The lazy forms `.*?` and `.+?` are accepted too, because they match the same texts.
     private mutating func gap() throws(NotUnderstood) -> PatternShape {
         position += 1
         let minimum: Int
@@ -195,7 +194,7 @@ struct PatternParser {
         }
     }
 
-    /// Whether a byte after a backslash has no special meaning.
+    /// Whether the byte is ASCII punctuation, which stands for itself when it follows a backslash.
     private static func isPunctuation(_ byte: UInt8) -> Bool {
         switch byte {
         case 0x21...0x2F, 0x3A...0x40, 0x5B...0x60, 0x7B...0x7E: true

@@ -38,10 +38,10 @@ struct PatternShape: Sendable {
 
     /// Concatenates this shape and `other`.
     ///
-    /// - Returns: nil if a shape cannot express the result, which happens in two cases. The first is that a
-    ///   case-sensitive and a case-insensitive literal would be joined. The second is that two adjacent gaps require
-    ///   two characters (`.+.+`). A gap's minimum length is in bytes, so it cannot tell two characters from one
-    ///   character of two bytes.
+    /// - Returns: nil if a shape cannot express the result, which happens in two cases. In the first, a case-sensitive
+    ///   literal would be joined to a case-insensitive one. In the second, `.+` would directly follow `.+`. Together
+    ///   they require two characters, but a gap's minimum length is in bytes, so a single two-byte character would
+    ///   wrongly match.
     func followed(by other: PatternShape) -> PatternShape? {
         guard let last = literals.last, let joint = last.joined(with: other.first) else {
             return nil

@@ -1,7 +1,9 @@
-/// Matches a regular expression of literals and gaps without RE2.
+/// Matches a regular expression that consists of literals and gaps (`.*` or `.+`) without RE2.
 ///
-/// Matching reads bytes without copying them, allocates nothing and needs no reference counting. Unchecked Sendable,
-/// because everything is immutable after `init`, including the memory behind the pointers.
+/// Matching reads bytes without copying them, allocates nothing and needs no reference counting.
+///
+/// `@unchecked Sendable` is safe, because everything is immutable after `init`, including the memory behind the
+/// pointers.
 final class PatternShortcut: @unchecked Sendable {
     /// The maximum number of alternatives with gaps.
     ///

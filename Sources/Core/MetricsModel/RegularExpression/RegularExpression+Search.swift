@@ -1,9 +1,9 @@
 internal import CRE2
 
 extension RegularExpression {
-    /// The size of the compiled expression.
+    /// The number of instructions in the program that RE2 compiled from the expression.
     ///
-    /// In the worst case, a search runs every instruction for each byte.
+    /// In the worst case, a search runs every instruction for each byte of the text.
     package var instructionCount: Int { Int(engram_re2_instruction_count(engine)) }
 
     /// About how many bytes the compiled expression takes.
@@ -61,7 +61,9 @@ extension RegularExpression {
         }
     }
 
-    /// The whole match and its groups, as ranges of bytes; groups that matched nothing are `nil`.
+    /// Finds the first match at or after `start`, and returns the byte ranges of the whole match and of each group.
+    ///
+    /// The range is nil for a group that did not take part in the match. The result is nil if there is no match.
     private func firstMatch(
         in text: UnsafeBufferPointer<UInt8>,
         from start: Int,

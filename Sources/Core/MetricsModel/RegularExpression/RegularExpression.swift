@@ -109,9 +109,9 @@ public final class RegularExpression: Sendable {
         return index < 0 ? nil : Int(index)
     }
 
-    /// Matches the whole text and returns the groups.
+    /// Matches the whole text and returns the text of each group; nil if the text does not match.
     ///
-    /// Group 0 is the text itself; groups that matched nothing are `nil`.
+    /// Group 0 is the whole text. An element is nil if its group did not take part in the match.
     public func captures(in text: String) -> [String?]? {
         let count = groupCount + 1
         var bounds = [Int64](repeating: -1, count: 2 * count)

@@ -63,7 +63,7 @@ public struct ReplacementTemplate: Sendable {
 
     /// The group's number; nil if there is no such group, in which case the reference expands to an empty string.
     private static func group(_ name: Substring, _ expression: RegularExpression) -> Int? {
-        // As in Prometheus, digits with a leading zero are a name.
+        // As in Prometheus, a reference with a leading zero, such as `$01`, is a group name and not a group number.
         if name == "0" || name.first != "0",
             name.utf8.allSatisfy({ $0 >= UInt8(ascii: "0") && $0 <= UInt8(ascii: "9") })
         {

@@ -6,7 +6,7 @@ enum MD5 {
         return UInt64(c.byteSwapped) << 32 | UInt64(d.byteSwapped)
     }
 
-    /// The hash as four words, least significant byte first.
+    /// The hash as four 32-bit words; writing each word in little-endian order gives the 16 bytes of the hash.
     private static func digest(_ message: [UInt8]) -> (UInt32, UInt32, UInt32, UInt32) {
         var padded = message + [0x80]
         padded += [UInt8](repeating: 0, count: (120 - padded.count % 64) % 64)

@@ -13,7 +13,7 @@ public struct RelabelRule: Sendable, Hashable {
         case dropequal
         /// Sets the target label to a hash of the source labels, modulo the modulus.
         case hashmod
-        /// Copies each label whose name matches to a name that the replacement gives.
+        /// Copies each label whose name matches the regular expression; the replacement gives the name of the copy.
         case labelmap
         /// Removes labels whose names match (`labeldrop`) or do not match (`labelkeep`).
         case labeldrop

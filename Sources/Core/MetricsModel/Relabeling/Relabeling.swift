@@ -9,7 +9,9 @@ public final class Relabeling: Sendable, Equatable {
     public let rules: [RelabelRule]
     /// Names of the labels that are removed at the end.
     public let droppedLabels: [String]
-    /// A hash of the rules and dropped labels, so that series relabelled by other rules can be told apart.
+    /// A hash of ``rules`` and ``droppedLabels``.
+    ///
+    /// Caches use it as part of their keys, so that an entry made under one configuration is not used under another.
     public let salt: UInt64
     private let steps: [Step]
 
@@ -131,7 +133,8 @@ public final class Relabeling: Sendable, Equatable {
 
     private static func salt(of rules: [RelabelRule], _ droppedLabels: [String]) -> UInt64 {
         var text: [UInt8] = []
-        // The length is included, so that different lists have different bytes.
+        // Each string is prefixed with its length, so that ("ab", "c") and ("a", "bc") produce different input for the
+        // hash.
         func add(_ part: String) {
             text += "\(part.utf8.count):".utf8
             text += part.utf8

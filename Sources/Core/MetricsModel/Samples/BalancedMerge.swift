@@ -1,7 +1,8 @@
 /// Merges many overlapping sources of one series in O(n log n) time.
 ///
-/// Adding the sources to one ``SampleMerge`` would be slower, because it would pass over all samples once for each
-/// source. If several sources have a sample with the same timestamp, the value of the first source is used.
+/// If several sources have a sample with the same timestamp, the value of the first source is used.
+///
+/// A single ``SampleMerge`` would be slower for many sources, because it passes over all samples again for each source.
 package struct BalancedMerge {
     /// Partial results, each merged from consecutive sources; each has more than twice as many samples as the next.
     private var runs: [SampleColumns] = []

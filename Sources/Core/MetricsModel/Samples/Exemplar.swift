@@ -1,4 +1,4 @@
-/// An exemplar: one of the events that a sample counts, with labels (usually of a trace), value and time.
+/// An example of the events that a sample counts, with its value, its time and labels such as a trace ID.
 ///
 /// Two exemplars are equal if they have the same labels, the same time and the same value, bit for bit.
 public struct Exemplar: Sendable, Hashable {

@@ -1,8 +1,9 @@
 extension Histogram.Buckets {
-    /// Runs of neighbouring buckets, as Prometheus writes them.
+    /// The bucket indexes as Prometheus spans, each of which is a run of consecutive buckets.
     ///
     /// The first span's offset is the index of its first bucket; each later offset is the number of buckets skipped
-    /// since the previous span. An empty span bridges a gap that is too wide for one offset.
+    /// since the previous span. If a gap is too wide for one `Int32` offset, a span of length 0 is inserted to cover
+    /// part of the gap.
     package var spans: [(offset: Int32, length: UInt32)] {
         var spans: [(offset: Int32, length: UInt32)] = []
         var next: Int64 = 0

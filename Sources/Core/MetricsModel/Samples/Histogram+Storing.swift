@@ -3,7 +3,7 @@ extension Histogram {
     /// The maximum ``elementCount`` of one histogram, a hundred times what clients usually send.
     public static let maximumElementCount = 1 << 14
 
-    /// The number of elements in its lists: bucket counts of both signs, and custom bounds.
+    /// The total number of positive buckets, negative buckets and custom bounds.
     public var elementCount: Int {
         positive.counts.count &+ negative.counts.count &+ customBounds.count
     }
@@ -26,9 +26,10 @@ extension Histogram {
         (-4...8).contains(schema) || schema == customSchema
     }
 
-    /// Whether both histograms have the same buckets and the same bits, apart from the reset hints.
+    /// Whether the two histograms are equal bit for bit, ignoring their counter reset hints.
     ///
-    /// A hint describes the relation to the previous sample, so the same sample may be sent again with another hint.
+    /// The hints are ignored because a hint depends on the previous sample, so the same sample may be sent again with a
+    /// different hint.
     public func isIdentical(to other: Histogram) -> Bool {
         schema == other.schema
             && sum.bitPattern == other.sum.bitPattern

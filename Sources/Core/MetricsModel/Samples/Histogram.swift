@@ -1,8 +1,10 @@
 /// A native histogram: counts of observations in buckets whose bounds follow from a schema.
 ///
-/// Counts are floats, even if a client sends integers: those are exact up to 2^53, and all computations on
-/// histograms use floats. With schema s in −4…8, bucket `i` covers (2^((i−1)·2^−s), 2^(i·2^−s)]; negative
-/// buckets mirror this.
+/// Counts are floats even if a client sends integers, because all computations on histograms use floats. Integer counts
+/// stay exact up to 2^53.
+///
+/// With schema s in −4…8, the positive bucket `i` covers (2^((i−1)·2^−s), 2^(i·2^−s)]. The negative bucket `i` covers
+/// the same range with the sign reversed.
 public struct Histogram: Sendable, Hashable {
     /// A hint about whether the counter was reset since the previous sample.
     public enum ResetHint: UInt8, Sendable, CaseIterable {
@@ -40,9 +42,7 @@ public struct Histogram: Sendable, Hashable {
     /// −4…8, or ``customSchema``.
     public var schema: Int8
     public var resetHint: ResetHint
-    /// The zero bucket counts observations in [−threshold, threshold].
-    ///
-    /// Not negative.
+    /// The non-negative bound of the zero bucket, which counts the observations in [−threshold, threshold].
     public var zeroThreshold: Double
     public var zeroCount: Double
     /// The number of all observations, including NaN observations; it is not checked against the bucket counts.

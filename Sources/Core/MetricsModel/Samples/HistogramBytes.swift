@@ -5,11 +5,14 @@
 /// | Schema | Signed varint |
 /// | Reset hint | One byte |
 /// | Zero threshold, zero count, count, sum | Floats |
-/// | Positive buckets, then negative buckets | Their number as a varint, their indexes, their counts as floats |
-/// | Custom bounds | Their number as a varint, then floats |
+/// | Positive buckets, then negative buckets | The number of buckets as a varint, then indexes, then counts as floats |
+/// | Custom bounds | The number of bounds as a varint, then the bounds as floats |
 ///
-/// A float is the varint of its byte-swapped bit pattern, so that a small whole number takes three bytes. The first
-/// bucket index is a signed varint; each later one is a varint of the number of indexes skipped before it.
+/// A float is stored as the varint of its byte-swapped bit pattern. The swap moves the trailing zero bytes of a small
+/// whole number to the high end, so that its varint takes at most three bytes.
+///
+/// The first bucket index is a signed varint. Each later index is stored as a varint of the number of indexes skipped
+/// since the previous one.
 public enum HistogramBytes {
     /// The size of the smallest histogram.
     public static let minimumSize = 9

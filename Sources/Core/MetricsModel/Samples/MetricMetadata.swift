@@ -1,4 +1,4 @@
-/// The metadata of a metric, as the application that exposes it describes it.
+/// The type, help text and unit of a metric, as declared by the application that exposes the metric.
 public struct MetricMetadata: Sendable, Hashable {
     /// The type of a metric; the raw values are the numbers that remote write uses.
     public enum Kind: UInt8, Sendable, CaseIterable {
@@ -11,7 +11,7 @@ public struct MetricMetadata: Sendable, Hashable {
         case info = 6
         case stateSet = 7
 
-        /// The name in Prometheus' API and expositions.
+        /// The name of this metric type in Prometheus' HTTP API and exposition formats.
         public var name: String {
             switch self {
             case .gaugeHistogram: "gaugehistogram"
@@ -52,7 +52,7 @@ public struct MetricMetadata: Sendable, Hashable {
         hasher.combine(ByteString(unit))
     }
 
-    /// Whether there is a name and no text is too long.
+    /// Whether the name is not empty, and the name, help text and unit each fit into ``maximumTextSize``.
     public var isStorable: Bool {
         !name.isEmpty
             && [name, help, unit].allSatisfy { $0.utf8.count <= Self.maximumTextSize }

@@ -6,9 +6,10 @@ public struct OmittedSamples: Sendable, Equatable {
     /// The timestamp of the last sample before the omitted samples, in milliseconds.
     public var after: Int64
     public var count: Int
-    /// The number of changes or resets that the omitted samples contribute.
+    /// The amount that the omitted samples add to the result of `changes` or `resets`.
     ///
-    /// It is 0 unless the read asked for the ``SummaryFact`` `changes` or `resets`.
+    /// These functions count pairs of consecutive samples. The amount is relative to counting only the kept samples. It
+    /// is 0 unless the read asked for ``SummaryFact/changes`` or ``SummaryFact/resets``.
     public var pairCount: Int
 
     public init(after: Int64, count: Int, pairCount: Int = 0) {

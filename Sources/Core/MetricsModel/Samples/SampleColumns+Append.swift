@@ -8,7 +8,9 @@ extension SampleColumns {
         StartColumnRule.append(start, to: &startTimestamps, count: timestamps.count)
     }
 
-    /// Extends ``startTimestamps`` after floats without start timestamps were added.
+    /// Pads ``startTimestamps`` with zeros (unknown) to the number of float samples, unless that column is empty.
+    ///
+    /// Call it after appending directly to ``timestamps`` and ``values``.
     @inlinable
     public mutating func fillStarts() {
         guard !startTimestamps.isEmpty else { return }
@@ -34,7 +36,9 @@ extension HistogramColumns {
         StartColumnRule.append(start, to: &startTimestamps, count: timestamps.count)
     }
 
-    /// Extends ``startTimestamps`` after samples without start timestamps were added.
+    /// Pads ``startTimestamps`` with zeros (unknown) to the number of histograms, unless that column is empty.
+    ///
+    /// Call it after appending directly to ``timestamps`` and ``values``.
     public mutating func fillStarts() {
         guard !startTimestamps.isEmpty else { return }
         while startTimestamps.count < timestamps.count { startTimestamps.append(0) }

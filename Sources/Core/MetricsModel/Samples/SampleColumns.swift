@@ -38,7 +38,8 @@ public struct SampleColumns: Sendable {
     public mutating func removeAll() {
         timestamps.removeAll(keepingCapacity: true)
         values.removeAll(keepingCapacity: true)
-        // This runs for each series that a query reads, and even clearing an empty array takes time.
+        // The checks are worthwhile because this method runs for each series that a query reads, and even clearing an
+        // empty array takes time.
         if !startTimestamps.isEmpty { startTimestamps.removeAll(keepingCapacity: true) }
         if !histograms.isEmpty { histograms.removeAll() }
     }

@@ -8,7 +8,8 @@ public struct SampleMerge {
 
     /// - Parameter memory: Columns whose storage is reused for the result; they are left empty.
     public init(emptying memory: inout SampleColumns) {
-        // Move the arrays out of the caller's variable, because emptying shared arrays would allocate new ones.
+        // The caller's variable is reset so that `columns` holds the only reference to the arrays. Otherwise
+        // copy-on-write would make `removeAll()` allocate new arrays.
         columns = memory
         memory = SampleColumns()
         columns.removeAll()
@@ -56,7 +57,7 @@ public struct SampleMerge {
             && columns.timestamps[start..<end].elementsEqual(run.timestamps)
     }
 
-    /// Merges in place, and does not touch the samples before the first new one.
+    /// Merges the floats of `run` into the result in place, without moving the samples that precede all of `run`.
     private mutating func mergeFloats(_ run: SampleColumns) {
         var (old, new) = (columns.timestamps.count, run.timestamps.count)
         columns.timestamps += run.timestamps

@@ -1,4 +1,6 @@
-/// What a query needs from a selector, which decides whether summaries can replace the selector's samples.
+/// Describes what a query needs from a selector, to decide whether summaries can replace the selector's samples.
+///
+/// A summary keeps some samples of a series, and statistics about the omitted ones; see `docs/design/summaries.md`.
 package struct SummaryUse: Sendable, Hashable {
     /// The window boundaries (edges) of one expression at all of its steps, in milliseconds.
     package struct Edges: Sendable, Hashable {
@@ -50,14 +52,14 @@ package struct SummaryUse: Sendable, Hashable {
 
         package init(rawValue: UInt8) { self.rawValue = rawValue }
 
-        /// See ``SummaryFact/counter``.
+        /// The sample before each counter reset; see ``SummaryFact/counter``.
         package static let resets = Needs(rawValue: 1)
         /// The second-to-last sample of each window, which `irate` and `idelta` need.
         package static let pairs = Needs(rawValue: 2)
         /// The sum of the omitted samples.
         ///
-        /// If the read asks for ``SummaryFact/nothing``, it returns this sum as one extra sample. With this option,
-        /// samples are omitted only from series whose sums are exact in any order of addition.
+        /// A read for ``SummaryFact/nothing`` then returns the sum of each omitted run as one extra sample. Samples are
+        /// omitted only if their sum is exact in any order of addition.
         package static let sums = Needs(rawValue: 4)
         /// The start timestamps; with this option, samples are omitted only where the start timestamp does not change.
         package static let starts = Needs(rawValue: 8)
@@ -110,10 +112,10 @@ package struct SummaryUse: Sendable, Hashable {
     }
 }
 
-/// The length of the slots into which a summary divides time.
+/// The length of the slots into which a summary divides time; the raw value is this length in hours.
 ///
 /// A slot ends at a multiple of its length. The summary keeps the first and last sample of each slot, and all samples
-/// of the slot's last minute. The raw value is the length in hours.
+/// of the slot's last minute.
 package enum SummarySlot: UInt8, Sendable, CaseIterable {
     case hour = 1
     case sixHours = 6

@@ -1,5 +1,4 @@
-/// Samples of one series that a replica has accepted but has to remove again, because the other replicas have refused
-/// them.
+/// Samples of one series that one replica accepted but must remove, because the other replicas refused them.
 package struct WithdrawnSamples: Sendable, Equatable {
     package let series: Fingerprint
     /// The samples, in any order, and without start timestamps.
