@@ -1,7 +1,9 @@
 internal import Glibc
 internal import MetricsModel
 
-/// Writes fields for `ByteReader` without bounds checks; the caller must provide enough memory.
+/// Writes fields in the encodings that `ByteReader` reads.
+///
+/// It does no bounds checks, so the caller must provide enough memory.
 struct FieldWriter {
     private(set) var position: UnsafeMutableRawPointer
 

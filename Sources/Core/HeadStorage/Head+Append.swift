@@ -5,14 +5,14 @@ internal import MetricsModel
 extension Head {
     /// Appends one sample.
     ///
-    /// A sample that is newer than all samples that the series ever had is always accepted. An older one is
-    /// first compared with the samples in memory; if it is new, it is accepted as an out-of-order sample within
-    /// the out-of-order window.
+    /// A sample is always accepted if it is newer than every sample that the series has ever had. Any other sample is
+    /// first compared with the samples in memory. If the series has no sample at that timestamp, the sample is accepted
+    /// as out of order, provided that it lies within the out-of-order window.
     ///
     /// - Parameters:
     ///   - timestamp: Milliseconds since the Unix epoch.
-    ///   - series: A reference of this head to a series that is in memory.
-    ///   - lateWindow: The out-of-order window: how far before `now` such samples are accepted, ms; 0 refuses
+    ///   - series: A reference from this head to a series that is in memory.
+    ///   - lateWindow: The out-of-order window: how far before `now` out-of-order samples are accepted, ms; 0 refuses
     ///     all.
     ///   - now: Wall clock, ms.
     ///   - segment: The log segment that will contain the sample.
@@ -89,8 +89,8 @@ extension Head {
                 place: place(ofInstance: number)
             )
         )
-        // The series' ``OtherSamples`` track whether its newest sample is a histogram, so tell them that it is now a
-        // float.
+        // ``OtherSamples`` keeps the series' newest sample if that is a histogram. Clear that copy, because the newest
+        // sample is now a float.
         if record.pointee.flags.contains(.others) { noteNewestIsFloat(number) }
     }
 
@@ -160,8 +160,8 @@ struct OutOfOrderLimit {
     func refusal(of timestamp: Int64) -> AppendRefusal? {
         guard window > 0 else { return .outOfOrder }
         let (oldest, overflow) = now.subtractingReportingOverflow(window)
-        // The subtraction overflows only if the limit is below the lowest timestamp; then every timestamp is
-        // accepted.
+        // If `now - window` overflows, the window reaches back beyond the lowest possible timestamp, so every timestamp
+        // is accepted.
         return overflow || timestamp >= oldest ? nil : .tooOld
     }
 }

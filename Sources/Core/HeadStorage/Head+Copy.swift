@@ -2,9 +2,10 @@ internal import ChunkCoding
 internal import Glibc
 internal import MetricsModel
 
-/// Copies of a head for the checkpoint of a log, in the form that `docs/reference/formats/checkpoint.md` describes.
+/// Serialises a head for a checkpoint of the write-ahead log, in the form that `docs/reference/formats/checkpoint.md`
+/// describes.
 ///
-/// ``restore(_:)`` and ``restoreSeries(_:since:define:)`` read them.
+/// ``restore(_:)`` and ``restoreSeries(_:since:define:)`` read the resulting copies.
 extension Head {
     /// A value that changes whenever a cut begins or ends, and when series leave memory or get new numbers.
     ///
@@ -27,7 +28,9 @@ extension Head {
         )
     }
 
-    /// Whether a cut has begun or ended and its work is not done yet, so that the head cannot be copied.
+    /// Whether a cut is still visiting series, or the cleanup after a cut is still in progress.
+    ///
+    /// The head cannot be copied while this is true.
     public var isCutting: Bool { unvisited != nil || finishing != nil }
 
     /// Copies the head's state apart from series and labels, mainly its windows and pending cuts.
@@ -62,7 +65,9 @@ extension Head {
         return (bytes, isWhole)
     }
 
-    /// The maximum number of strings, and of label pairs, per copy; it keeps writes from being blocked for long.
+    /// The maximum number of strings, and of label pairs, in one copy.
+    ///
+    /// Writes are blocked while a copy is made, so each copy has to be small.
     private static let labelsPerCopy = 50_000
 
     /// Copies series with all their samples; their labels are copied as positions in the label table.
@@ -121,7 +126,7 @@ extension Head {
     /// A series that will be copied.
     private struct SeriesCopy {
         let number: UInt32
-        /// The labels; see `LabelIndex.labelPositions(of:)`.
+        /// The series' labels, encoded as `LabelIndex.labelPositions(of:)` returns them.
         let labelPositions: UnsafeRawBufferPointer
         /// How many of the series' closed chunks are copied.
         var chunkCount = 0
@@ -135,7 +140,8 @@ extension Head {
         /// The maximum number of bytes that the copy can have.
         var size: Int
 
-        /// The maximum encoded size of the fields of a series or chunk, in bytes.
+        /// Upper bounds, in bytes, on the encoded metadata fields of one series (`fieldsSize`) and of one chunk
+        /// (`chunkFieldsSize`).
         static let fieldsSize = 120
         static let chunkFieldsSize = 40
     }

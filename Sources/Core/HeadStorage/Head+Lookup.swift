@@ -2,7 +2,8 @@ internal import MetricsModel
 
 /// Finds the sample that a series already has at a timestamp.
 extension Head {
-    /// The cost at which a lookup builds a ``SampleLookup`` table for the series' window.
+    /// The thresholds at which a lookup counts as so expensive that it builds a ``SampleLookup`` table for the series'
+    /// window.
     ///
     /// The table is built if one lookup has decoded `decodedCount` chunks or has walked over `passedCount` chunks.
     private static let costlyLookup = (decodedCount: 3, passedCount: 256)
@@ -68,8 +69,8 @@ extension Head {
         }
         let costly = Self.costlyLookup
         // After an expensive lookup, raise the size limit of the lookup tables, so that a table for this series
-        // eventually fits. With that table, the total cost of lookups stays linear in their number. Lookups are this
-        // expensive only for series with far more samples than scraping produces.
+        // eventually fits. That table makes later lookups cheap, so their total cost does not grow quadratically.
+        // Lookups are this expensive only for series with far more samples than scraping produces.
         if case let work = passedCount + sampleCount / 16, work >= costly.passedCount {
             lookup.countLookup(weight: work / 4)
         }
@@ -94,9 +95,9 @@ extension Head {
             }
             chunk = self.chunk(header.older)
         }
-        // Estimate how many table entries each chunk costs. A chunk counts as at least `samplesPerChunk` entries,
-        // because a chunk with a few histograms is no faster to decode than a full chunk. Such a chunk may also hold
-        // megabytes, so a large chunk counts as more entries.
+        // Estimate the work of adding each chunk to the table, measured in table entries. A chunk counts as at least
+        // `samplesPerChunk` entries, because a chunk with a few histograms is no faster to decode than a full chunk. A
+        // histogram chunk may also hold megabytes, so every chunk counts as at least one entry per 16 bytes.
         var counts = headers.map { [least = settings.samplesPerChunk] in
             max(Int($0.count), least, Int($0.size) / 16)
         }

@@ -2,9 +2,10 @@ internal import ChunkCoding
 internal import Glibc
 public import MetricsModel
 
-/// Reads what ``copyOutline()`` and ``copySeries(_:definedIn:)`` have written, into a new head.
+/// Restores a new head from the bytes that ``copyOutline()`` and ``copySeries(_:definedIn:)`` have written.
 ///
-/// After an error the head is incomplete. Chunks are not decoded: the caller has verified the checksum of the copy.
+/// After an error the head is incomplete. Chunks are not decoded to validate them, because the caller has verified the
+/// checksum of the copy.
 extension Head {
     /// Restores windows and pending cuts; call it before ``restoreSeries(_:since:define:)``.
     ///
@@ -179,7 +180,8 @@ extension Head {
             )
         }
         let record = records[number]
-        // The newest chunk comes first in the copy, and is added last.
+        // The copy lists the newest chunk first. Go through the list backwards, so that the chunks are added from
+        // oldest to newest.
         for chunk in found.reversed() {
             let added = chunks.insert(
                 chunk.bytes,

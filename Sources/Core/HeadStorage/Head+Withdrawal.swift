@@ -38,7 +38,9 @@ extension Head {
         return removed
     }
 
-    /// The closed chunks that may contain any of `samples` and belong to no sealed cut, each with the mark of its cut.
+    /// The closed chunks that may contain any of `samples`, except for chunks in a sealed cut.
+    ///
+    /// Each chunk is paired with the ``HeadCut/mark`` of its cut, or with 0 if it belongs to no cut.
     private func unsealedChunks(
         of number: UInt32,
         around samples: SampleColumns
@@ -78,9 +80,9 @@ extension Head {
 }
 
 extension SampleColumns {
-    /// The timestamps at which these samples and `others` have the same value.
+    /// The timestamps at which `self` and `others` both have a sample with the same value.
     ///
-    /// These samples must be sorted.
+    /// `self` must be sorted by time.
     fileprivate func timestamps(sharedWith others: SampleColumns) -> Set<Int64> {
         let floats = zip(others.timestamps, others.values)
             .filter { value(at: $0)?.isFloat($1) == true }

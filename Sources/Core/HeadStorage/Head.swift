@@ -36,7 +36,7 @@ public struct Head: ~Copyable, Sendable {
     var cuts: [HeadCut] = []
     /// The number of the next series that the newest cut has to visit; nil once the cut has visited all series.
     var unvisited: UInt32?
-    /// The marker for series that the newest cut has visited.
+    /// A bit that flips at the start of each cut, and tells which series the newest cut has visited.
     ///
     /// A series has been visited if its own `cutParity` flag equals this value.
     var cutParity = false
@@ -50,7 +50,7 @@ public struct Head: ~Copyable, Sendable {
     var counts = Counts()
     var seriesCounts = SeriesCounts()
     var fingerprints = FingerprintIndex()
-    /// Numbers of series that left memory; new series use them again.
+    /// The numbers of series that have left memory, which are reused for new series.
     var freeNumbers: [UInt32] = []
     /// A dummy field that makes the compiler keep the head at a fixed address.
     ///
@@ -70,9 +70,9 @@ public struct Head: ~Copyable, Sendable {
 
     // MARK: Series
 
-    /// The series with a fingerprint.
+    /// Returns a reference to the series with this fingerprint; nil if the head has no such series.
     ///
-    /// Labels are not compared.
+    /// Only fingerprints are compared, not labels.
     public func reference(of fingerprint: Fingerprint) -> SeriesReference? {
         find(fingerprint).map(SeriesReference.init(number:))
     }
@@ -106,8 +106,8 @@ public struct Head: ~Copyable, Sendable {
     /// Looks up the fingerprints from `references.count` up to `end` in the fingerprint index, and appends the results
     /// to `references`.
     ///
-    /// With many series, each lookup and each append misses the CPU cache. In a batch these misses overlap, which cuts
-    /// the cost per sample to a fifth.
+    /// With many series, each lookup and each append misses the CPU cache. This method prefetches for a whole batch, so
+    /// that the CPU waits for many misses in parallel. That cuts the cost per sample to a fifth.
     private func lookUpInIndex(
         _ wanted: [Fingerprint],
         upTo end: Int,
@@ -126,7 +126,8 @@ public struct Head: ~Copyable, Sendable {
             if let number { records.prefetch(number) }
             references.append(number.map(SeriesReference.init(number:)))
         }
-        // The fingerprints are compared only now, when the prefetched records are in the cache.
+        // The index returns only candidates. Their full fingerprints are compared in this second pass, by which time
+        // the prefetched records are in the cache.
         for index in range {
             guard let found = references[index], !isSeries(found.number, wanted[index]) else {
                 continue
@@ -137,10 +138,11 @@ public struct Head: ~Copyable, Sendable {
 
     /// Prefetches the memory that appending to the series will touch: their records and the cells of full open chunks.
     ///
-    /// The cells of one chunk can only be read sequentially. Walking many chains at once overlaps their cache misses,
-    /// which halves the time to close a chunk when there are many series.
+    /// The cells of a chunk form a linked list, so they can only be fetched one after the other. This method walks the
+    /// lists of many chunks at once, so that their cache misses overlap. With many series, that halves the time to
+    /// close a chunk.
     ///
-    /// - Parameter series: References of this head to series in memory; nil is skipped.
+    /// - Parameter series: References from this head to series in memory; nil is skipped.
     public func prefetch(_ series: [SeriesReference?]) {
         for case let reference? in series { records.prefetch(reference.number) }
         prefetchFullChunks(of: series)
@@ -316,7 +318,9 @@ public struct Head: ~Copyable, Sendable {
             && record.pointee.fingerprintHigh == fingerprint.high
     }
 
-    /// Like ``isSeries(_:_:)``, for a record that may be free.
+    /// Whether the record with this number is in use and has this fingerprint.
+    ///
+    /// Unlike ``isSeries(_:_:)``, it may be called for a free record.
     @inline(__always)
     private func isLive(_ number: UInt32, _ fingerprint: Fingerprint) -> Bool {
         isSeries(number, fingerprint) && records[number].pointee.flags.contains(.live)

@@ -16,9 +16,9 @@ public struct HeadSettings: Sendable, Equatable {
     /// The number of different lengths that a series' first chunk in a window can have.
     ///
     /// Most series begin a window at the same time, and would all close their chunks at once if the chunks had the same
-    /// length. So the first chunk is shortened by `0..<firstChunkSpread` samples, depending on the `instance` label,
-    /// but is never empty. The series of one scrape target deliberately get the same length, because chunks with the
-    /// same timestamps are faster to read.
+    /// length. To avoid this, the first chunk is shortened by `0..<firstChunkSpread` samples, but never to zero. The
+    /// amount depends on the `instance` label. The series of one scrape target thus deliberately get the same length,
+    /// because chunks with the same timestamps are faster to read.
     public var firstChunkSpread = 90
 
     public init() {}
@@ -43,8 +43,8 @@ public struct HeadSettings: Sendable, Equatable {
 
     /// The exclusive end of a window, clamped to `Int64.max`.
     func windowEnd(ofStart start: Int64) -> Int64 {
-        // The true start of the earliest window may lie below `Int64.min`, so its end is computed as the start of the
-        // next window.
+        // The start of the earliest window is clamped to `Int64.min`, so adding the duration could give a wrong end.
+        // Use the first multiple of the duration above `Int64.min` instead.
         guard start != .min else {
             let remainder = Int64.min % windowDuration
             return remainder == 0 ? .min + windowDuration : .min - remainder

@@ -3,7 +3,7 @@
 /// Queries still read them, and no sample is added to the cut.
 struct HeadCut {
     let id: UInt64
-    /// The mark in the headers of the cut's chunks; never 0.
+    /// The number that is written into a chunk's header to show that the chunk belongs to this cut; never 0.
     let mark: UInt32
     /// The exclusive end of the cut, in milliseconds.
     ///
@@ -11,7 +11,7 @@ struct HeadCut {
     let before: Int64
     /// The oldest log segment that may contain samples of the cut.
     let oldestSegment: UInt64?
-    /// Numbers of the series with samples in the cut; ascending once all series were visited.
+    /// The record numbers of the series with samples in the cut; they are sorted once the cut has visited all series.
     var series: [UInt32] = []
     /// Starts of the windows that have samples in the cut.
     var windows: Set<Int64> = []
@@ -22,7 +22,7 @@ struct HeadCut {
     var isSealed = false
     /// The newest timestamp in the cut, ms; `Int64.min` if there is none.
     var newest = Int64.min
-    /// For each of `series`, the chunk at which the search for the next older window begins.
+    /// For each element of `series`, the chunk at which the search for the next older window begins.
     ///
     /// Windows are read newest first. Each entry is the series' newest chunk in the most recently read window, or
     /// `CellArena.none` before the first read. The array is empty if the cut has a single window.

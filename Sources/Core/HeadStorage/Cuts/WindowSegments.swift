@@ -1,6 +1,8 @@
 internal import MetricsModel
 
-/// For each window, the oldest log segment that holds samples of the window which are not in a cut yet.
+/// Tracks, for each window, the oldest log segment that holds any of the window's uncut samples.
+///
+/// A sample is uncut if it does not belong to a cut yet.
 struct WindowSegments {
     /// The segment numbers, by start of the window.
     private var segments: [Int64: UInt64] = [:]
@@ -19,16 +21,16 @@ struct WindowSegments {
 
     var oldest: UInt64? { segments.values.min() }
 
-    /// The start of the oldest window that may have samples that belong to no cut.
+    /// The start of the oldest window that may have uncut samples.
     var oldestStart: Int64? { segments.keys.min() }
 
-    /// The start of the newest window that may have samples that belong to no cut.
+    /// The start of the newest window that may have uncut samples.
     var newestStart: Int64? { segments.keys.max() }
 
-    /// Whether there may be samples before a time that belong to no cut.
+    /// Whether there may be uncut samples before `end`.
     func mayHaveSamples(before end: Int64) -> Bool { segments.keys.contains { $0 < end } }
 
-    /// Whether there may be samples in a range that belong to no cut.
+    /// Whether there may be uncut samples in `range`.
     func mayHaveSamples(in range: TimeRange, _ settings: HeadSettings) -> Bool {
         segments.keys.contains {
             $0 < range.end && settings.windowEnd(ofStart: $0) > range.start
@@ -49,8 +51,8 @@ struct WindowSegments {
         cachedStart = .max
         cachedEnd = .min
         let touched = segments.filter { $0.key < end }
-        // A window that extends past `end` keeps its entry, because the window's samples from `end` on are not in the
-        // cut and may be in the same segment.
+        // A window that extends past `end` keeps its entry. Its samples from `end` on stay uncut, and the recorded
+        // segment may hold some of them.
         segments = segments.filter { settings.windowEnd(ofStart: $0.key) > end }
         return touched.values.min()
     }

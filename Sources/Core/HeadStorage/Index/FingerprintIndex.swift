@@ -4,10 +4,12 @@ internal import MetricsModel
 /// A hash table that maps fingerprints to series numbers.
 ///
 /// It uses open addressing with linear probing, and eight slots fit in a cache line. A slot holds only 32 of the
-/// fingerprint's 128 bits, so the caller compares the whole fingerprint with the one in the series' record, which it
-/// reads anyway. In the rare case of a mismatch, the caller asks for the next candidate.
+/// fingerprint's 128 bits, so a search returns candidates. The caller compares the whole fingerprint with that in the
+/// candidate's record, which the caller has to read anyway. In the rare case of a mismatch, the caller asks for the
+/// next candidate.
 ///
-/// Sendable although it holds a pointer: only the index owns the slots, and it cannot be copied.
+/// The type is `Sendable` although it holds a pointer, because the index is the only owner of the slots and cannot be
+/// copied.
 struct FingerprintIndex: ~Copyable, @unchecked Sendable {
     private struct Slot {
         /// The lowest bits of the fingerprint; some of them determine the first slot to look at.

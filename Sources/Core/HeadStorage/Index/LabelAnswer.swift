@@ -2,9 +2,9 @@ public import MetricsModel
 
 /// The cached result of a search for label names or values over all series.
 ///
-/// For each name or value, the search found one sample of a series that has it. The result is valid for every time
-/// range that contains all of these samples, as long as none of them has left memory and no new name or value has been
-/// added.
+/// For each name or value in the result, the search found one sample as evidence that a series uses it. The result is
+/// valid for every time range that contains all of these samples. It stays valid until one of the samples leaves
+/// memory, or a new name or value is added.
 public struct LabelAnswer: Sendable {
     /// The label names or values, in byte order.
     public let strings: [String]

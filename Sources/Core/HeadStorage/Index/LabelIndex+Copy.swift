@@ -54,7 +54,7 @@ extension LabelIndex {
 
     // MARK: Reading
 
-    /// Adds to the tables what ``copyTables(_:limit:to:)`` has copied.
+    /// Reads the entries that ``copyTables(_:limit:to:)`` has copied, and adds them to the tables.
     mutating func restoreTables(
         _ reader: inout ByteReader<StoredBytesError>
     ) throws(StoredBytesError) {

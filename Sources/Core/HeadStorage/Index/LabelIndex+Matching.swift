@@ -4,9 +4,9 @@ extension LabelIndex {
     /// Returns the ascending serials of the series that may match `matchers` (the candidates), and the tests that each
     /// candidate still has to pass.
     ///
-    /// The most selective matcher determines the candidates. If that matcher has a fixed list of values, the postings
-    /// of these values are read; otherwise each value of its label is tested once. The postings of other matchers are
-    /// intersected with the candidates if that is cheaper than testing the labels of each candidate.
+    /// If any matchers require one of a fixed list of values, the most selective of them supplies the candidates from
+    /// its postings. The postings of the other such matchers are intersected with the candidates if that is cheaper
+    /// than testing the labels of each candidate. If no matcher has such a list, ``scan(_:)`` finds the candidates.
     func candidates(
         for matchers: [LabelMatcher]
     ) -> (serials: [UInt32], tests: [PairTest]) {
@@ -60,7 +60,8 @@ extension LabelIndex {
                 return true
             }
         }
-        // A series has only one value for a name, so no serial is in two lists.
+        // Sorting is enough, and no duplicates need to be removed: a series has only one value for a name, so no serial
+        // is in two postings lists.
         if pairs.count > 1 { all.sort() }
         return all
     }
@@ -86,7 +87,8 @@ extension LabelIndex {
             passing.append(pair)
         }
         guard serialCount(with: passing) * 2 < serialCount else {
-            // Most series match, so return all serials: testing each series is cheaper than sorting so many postings.
+            // At least half of the series match, so return all serials: testing each series is cheaper than sorting so
+            // many postings.
             return (Array(0..<UInt32(serialCount)), others + [test])
         }
         return (serials(with: passing), others)

@@ -26,7 +26,9 @@ struct LabelIndex: ~Copyable {
     private(set) var largestKeySize = 0
     /// The total size in bytes of the keys of all live series.
     private var liveKeySize = 0
-    /// The label pair numbers of the series that was added last, kept because the next series shares most of them.
+    /// The numbers of the label pairs of the most recently added series.
+    ///
+    /// They are kept to speed up adding the next series, which usually shares most of these pairs.
     private var latest: [UInt32] = []
     /// The numbers of the label pairs, and of the label names, of the series that is being added.
     private var newPairs: [UInt32] = []
