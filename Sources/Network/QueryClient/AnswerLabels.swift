@@ -35,8 +35,8 @@ struct AnswerLabels: Decodable {
             case "}" where isInLabels:
                 json[index] = UInt8(ascii: "]")
                 isInLabels = false
-            // Forget the last string after a comma or an opening bracket. A string is the key of an object only if
-            // nothing but a colon and spaces comes between the two.
+            // Forget the last string after a comma or an opening bracket, because that string cannot be the key of the
+            // next object. Only a colon and spaces may separate a key from its object.
             case ",", "[": lastText = 0..<0
             default: break
             }

@@ -4,7 +4,7 @@ internal import NIOCore
 internal import NIOHTTP1
 internal import OutgoingHTTP
 
-/// The query service of a Jaeger.
+/// A client for the query service of a Jaeger server.
 package struct JaegerServer: Sendable {
     /// The maximum number of bytes of a response.
     private static let maximumSize = 16 << 20

@@ -102,6 +102,6 @@ package struct QueryOutput: Sendable, Equatable {
     package var isSuccess = true
     /// Whether a result in the `pretty` layout has no series, in which case the caller has to tell the user.
     package var lacksSeries = false
-    /// The server's warning that it ignores the tenant of the query; nil if there is none.
+    /// The server's warning that the tenant named in the request was ignored; nil if there is none.
     package var tenantWarning: String?
 }

@@ -38,7 +38,7 @@ package struct QueryFailure: Error, Equatable, CustomStringConvertible {
             }
     }
 
-    /// Names the address that was tried, which is the proxy's if there is one.
+    /// Describes a failed connection by the address that was tried; if a proxy is used, that is the proxy's address.
     private static func text(of error: NIOConnectionError) -> String {
         guard let refusal = error.connectionErrors.lazy.compactMap({ $0.error as? IOError }).first
         else { return "cannot find the host \(error.host)" }

@@ -27,7 +27,7 @@ package struct SeriesServer: Sendable {
         package var text = ""
     }
 
-    /// A result that is too large for the client or the server.
+    /// The error for a query result that is too large for the client or the server.
     ///
     /// A shorter time range gives a smaller result.
     package struct TooLarge: Error, CustomStringConvertible {
@@ -54,7 +54,8 @@ package struct SeriesServer: Sendable {
 
     private let reading: ServerURL
     private let writing: ServerURL
-    /// Each server has its own client, because a client has one proxy, and the servers may need different ones.
+    /// One HTTP client for each server, because a client uses only one proxy, and the servers may need different
+    /// proxies.
     private let clients: (reading: HTTPClient, writing: HTTPClient)
     private let tenant: String?
     private let token: String?

@@ -10,9 +10,10 @@ package final class ServerConnection: Sendable {
     package struct Answer {
         package let status: Int
         package let contentType: String
-        /// Whether a truncated body can be detected; false if only closing the connection marks the end of the body.
+        /// Whether the response marks the end of its body, so that a truncated body can be detected.
         ///
-        /// The end is marked in HTTP/2, and in HTTP/1 by `Content-Length` or chunked encoding.
+        /// HTTP/2 always marks the end. HTTP/1 marks it with `Content-Length` or chunked encoding; without them, the
+        /// body ends when the connection closes.
         package let hasMarkedEnd: Bool
         /// The header `Retry-After`, in seconds.
         package let retryAfter: Int?

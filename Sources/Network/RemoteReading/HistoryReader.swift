@@ -31,7 +31,7 @@ package final class HistoryReader {
         self.readsExemplars = readsExemplars
     }
 
-    /// Reads a day of a ``ReadServer/Plan``.
+    /// Reads one of the days in a ``ReadServer/Plan``, and passes each series to `take`.
     ///
     /// - Parameter progress: Called with the fraction of the day that has been read, from 0 to 1.
     /// - Throws: ``ReadFailure``, `CancellationError`, or the error of `take`.

@@ -7,7 +7,7 @@ extension ReadServer {
     /// One UTC day, or the part of it that is within the requested range.
     package struct Day: Sendable, Equatable {
         package var range: TimeRange
-        /// How much there is to read compared with other days; at least 1.
+        /// An estimate of how much data the day has, relative to the other days; at least 1.
         package var work: Int
     }
 
@@ -52,7 +52,8 @@ extension ReadServer {
         return plan
     }
 
-    /// - Returns: nil if the server is too old to have `status/days`, or the token may see only some series.
+    /// - Returns: nil if the server is too old to have `status/days`, or if the access token is restricted to some of
+    ///   the series.
     private func listedDays(_ range: TimeRange) async throws -> Plan? {
         let answer: JSON
         do {
@@ -75,7 +76,7 @@ extension ReadServer {
         return Plan(days: days, warnings: answer["warnings"]?.strings ?? [])
     }
 
-    /// The number of the first day with series, found by binary search.
+    /// Returns the first day that has series, as a number of days since the Unix epoch; it is found by binary search.
     private func oldestDay(before end: Int64) async throws -> Int64 {
         func fail(_ reason: String) -> ReadFailure {
             ReadFailure(.final, "cannot find the oldest sample of \(url): \(reason); give --start")

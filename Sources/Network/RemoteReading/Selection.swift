@@ -8,14 +8,16 @@ struct Selection {
     var matchers: [LabelMatcher]
     var range: TimeRange
 
-    /// The maximum number of matchers; each split by series adds one.
+    /// The maximum number of matchers in a selection; each call of ``halvesOfSeries(on:)`` adds one matcher.
     private static let maximumMatcherCount = 100
     /// The maximum number of characters of a label value that a split compares.
     ///
     /// The limit is needed because each character adds a nested group to the regular expression.
     private static let maximumPivotLength = 300
 
-    /// The matchers, plus `__name__!=""` if all of them match the empty value, which a selector must not do.
+    /// The matchers, plus `__name__!=""` if all of them match the empty value.
+    ///
+    /// Prometheus rejects a selector whose matchers all match the empty value.
     var namedMatchers: [LabelMatcher] {
         guard matchers.allSatisfy(\.matchesEmpty),
             let named = try? LabelMatcher(name: Labels.metricName, operation: .notEqual, value: "")

@@ -123,7 +123,9 @@ struct SeriesAssembly {
         }
     }
 
-    /// The indexes of the times within a range, sorted by time; only the first of equal times is kept.
+    /// Returns the indexes of the elements of `times` that are within `range`, in order of time.
+    ///
+    /// If a time occurs more than once, only its first index is returned.
     private static func order(of times: [Int64], in range: TimeRange) -> [Int] {
         var indexes = times.indices.filter { range.contains(times[$0]) }
         guard zip(times, times.dropFirst()).contains(where: >=) else { return indexes }

@@ -5,7 +5,7 @@ package struct NamedText: Sendable, Equatable {
     package var name: String
     package var value: String
 
-    /// The maximum size in bytes of a list.
+    /// The maximum size in bytes of the text that ``list(_:)`` accepts.
     private static let maximumSize = 16 << 10
     private static let nameMarks = "!#$%&'*+-.^_`|~/".utf8
 
@@ -33,9 +33,10 @@ package struct NamedText: Sendable, Equatable {
         name + "=" + value.replacing("%", with: "%25").replacing(",", with: "%2C")
     }
 
-    /// Whether this is a valid HTTP header.
+    /// Whether the name and the value form a valid HTTP header.
     ///
-    /// It is checked here, because the HTTP client's error for an invalid header would reveal the value.
+    /// This check is not left to the HTTP client, because the client's error for an invalid header would reveal the
+    /// value.
     package var isHeader: Bool {
         !name.contains("/") && value.utf8.allSatisfy { $0 >= 0x20 && $0 < 0x7F }
     }

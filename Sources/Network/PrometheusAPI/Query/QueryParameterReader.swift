@@ -106,7 +106,8 @@ struct QueryParameterReader {
         return limit
     }
 
-    /// The range from `start` to `end`, which are both included; without them the range is open.
+    /// Reads the range from `start` to `end`, both inclusive; a missing parameter leaves that side of the range
+    /// unbounded.
     func range() throws -> TimeRange {
         let start = try time("start") ?? .min
         let end = try time("end") ?? .max

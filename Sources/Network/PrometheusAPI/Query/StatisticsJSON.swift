@@ -9,7 +9,8 @@ enum StatisticsJSON {
         /// Also includes the samples of each step.
         case perStep
 
-        /// - Parameter parameter: The parameter `stats`; `all` selects everything, any other value the totals.
+        /// - Parameter parameter: The value of the request parameter `stats`. The value `all` selects ``perStep``, any
+        ///   other value selects the totals, and nil selects no statistics.
         init(parameter: String?) {
             switch parameter {
             case nil: self = .none

@@ -173,7 +173,7 @@ struct SyntaxTreeJSON {
         json.raw("}}")
     }
 
-    /// Writes a duration and its duration expression.
+    /// Writes a duration under `key`, and the expression that computes the duration under `expressionKey`.
     ///
     /// If there is an expression, the duration is written as 0, because its value is known only at evaluation.
     private mutating func duration(

@@ -1,11 +1,12 @@
 internal import MetricsModel
 
 extension HistogramColumns {
-    /// Pads each histogram with an empty bucket if it ends before the last populated bucket of the previous histogram.
+    /// Appends an empty bucket to each histogram that ends before the last populated bucket of the previous histogram.
     ///
-    /// Prometheus detects a counter reset by comparing the buckets of consecutive histograms. Of the previous
-    /// histogram's buckets beyond the end of the new histogram, it checks only the first. If that bucket was empty,
-    /// Prometheus would miss the reset without the padding. Prometheus' own storage pads histograms in the same way.
+    /// Prometheus detects a counter reset by comparing the buckets of consecutive histograms. If the previous histogram
+    /// has buckets beyond the end of the new histogram, Prometheus checks only the first of those buckets. If that
+    /// bucket is empty, Prometheus misses the reset, although a later bucket has lost its count. The appended bucket
+    /// makes the comparison reach the last populated bucket. Prometheus' own storage pads histograms in the same way.
     mutating func exposeResets() {
         for index in values.indices.dropFirst() {
             let (last, next) = (values[index - 1], values[index])

@@ -78,7 +78,7 @@ extension QueryAPI {
         }
     }
 
-    /// The parsed times that show that a client has sent milliseconds instead of seconds.
+    /// A parsed time in this range shows that the client has sent milliseconds instead of seconds.
     ///
     /// Parsing multiplies a time by 1000, so a present-day timestamp in milliseconds ends up in this range.
     private static let timesInMilliseconds: Range<Int64> =

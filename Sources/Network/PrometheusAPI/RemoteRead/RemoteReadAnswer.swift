@@ -17,8 +17,8 @@ final class RemoteReadAnswer: Sendable {
         /// Where the current query begins in the spool.
         var queryStart = 0
         var queryCount = 0
-        /// For each query, the compressed header that precedes its series, and the offset in the spool at which to
-        /// insert it.
+        /// For each query, the offset in the spool at which its series begin, and the compressed header to insert
+        /// there.
         var beginnings: [(offset: Int, bytes: [UInt8])] = []
         /// The uncompressed size in bytes of all queries that have ended.
         var size = 0
@@ -29,7 +29,7 @@ final class RemoteReadAnswer: Sendable {
     private let checkSize: @Sendable (Int) throws -> Void
     private let state: Mutex<State>
 
-    /// The number of pending bytes at which they are compressed as one part.
+    /// The pending series are compressed as one part as soon as they reach this size in bytes.
     private static let partSize = 256 << 10
     /// The maximum size in bytes of the chunks in a message, unless a single chunk is larger.
     ///

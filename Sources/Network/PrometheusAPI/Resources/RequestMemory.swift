@@ -34,8 +34,8 @@ final class RequestMemory: Sendable {
 
     /// Charges for the whole response body, after the query has released its own memory.
     ///
-    /// The body is already allocated, so the charge may exceed the memory limit by an eighth. All tenants together may
-    /// exceed the limit by a quarter, so another eighth is left for other tenants.
+    /// Because the body is already allocated, this charge may take the tenant over the memory limit by up to an eighth.
+    /// All tenants together may exceed the limit by a quarter, so another eighth is left for other tenants.
     func keepText(_ size: Int) throws(MemoryShortage) {
         do { try text.cover(size) } catch {
             guard error.refusal != .crowded, error.needed - error.limit <= error.limit / 8 else {

@@ -7,7 +7,7 @@ internal import Scheduling
 
 /// Runs the handler of every route on the threads of its tenant, and charges the tenant for its request and response.
 ///
-/// Routes therefore need not handle scheduling or this accounting. It runs after the ``CallerMiddleware``.
+/// Routes therefore need not handle scheduling or this accounting. This middleware runs after the ``CallerMiddleware``.
 struct ResourceMiddleware: RouterMiddleware {
     let resources: TenantResources
     /// The directories that hold long responses while clients read them, in order of preference.

@@ -70,7 +70,7 @@ struct Route: Sendable {
     /// All paths of the route, the usual one first; `{name}` stands for one path segment.
     let paths: [String]
     let access: Access
-    /// Whether requests can change data or the process; pages of other sites may not send such requests.
+    /// Whether requests can change data or the state of the process; browsers may not send such requests cross-site.
     let changesState: Bool
     /// The scope that an access token needs; nil if the route needs no token.
     let scope: Scope?
@@ -85,7 +85,7 @@ struct Route: Sendable {
     /// A description of the route, in one sentence without markup.
     let summary: String
     let parameters: [Parameter]
-    /// The meaning of each status, without the errors that every route can have.
+    /// The meaning of each HTTP status that the route returns, except for the errors that every route can return.
     let answers: KeyValuePairs<Int, String>
     /// Turns an error of the handler or the ``CallerMiddleware`` into a response.
     let failure: @Sendable (any Error, Request) -> Response
@@ -124,7 +124,7 @@ struct Route: Sendable {
     /// Whether the route stores samples, through the ``WriteEndpoint``.
     var isWrite: Bool { scope == .write }
 
-    /// A URL that shows what the route answers; nil if its usual method is not GET.
+    /// An example URL for calling the route; nil if the route's usual method is not GET.
     var example: String? {
         guard methods.first == .get, var url = paths.first else { return nil }
         var separator = "?"

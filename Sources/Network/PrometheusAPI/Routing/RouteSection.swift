@@ -134,7 +134,7 @@ extension HTTPServer.Parts {
         ].filter { !$0.routes.isEmpty }
     }
 
-    /// Everything that is served.
+    /// All routes that the process serves.
     var routes: [Route] {
         let sections = sections
         let start = StartPage.route(operations.title, sections, leadsToInterface: web != nil)

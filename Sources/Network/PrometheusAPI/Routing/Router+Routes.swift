@@ -5,12 +5,14 @@ internal import Logging
 internal import Telemetry
 
 extension Router where Context == APIContext {
-    /// Makes a router that answers 405 if a path does not accept the method of a request.
+    /// Makes a router that serves `routes`, each behind the middlewares that it needs.
+    ///
+    /// The router answers 405 if a path does not accept the method of a request.
     ///
     /// - Parameters:
-    ///   - hosts: The hosts that the server answers for; nil for all.
+    ///   - hosts: The host names that requests may be addressed to; nil allows any.
     ///   - corsOrigins: See ``CrossOriginReads``.
-    ///   - ignoredTenants: Records the tenants that requests name but that are ignored; nil to record none.
+    ///   - ignoredTenants: Records the tenants that requests name while authentication is off; nil to record none.
     ///   - allowsFederation: Whether a request may read the data of several tenants.
     ///   - hasTLS: Whether connections have TLS.
     ///   - tracer: Samples the requests of tenants; nil if tracing is off.

@@ -8,7 +8,7 @@ enum StartPage {
     /// The CSS of the web interface; it is inlined, because not every process serves the style sheets.
     private static let style = WebFiles.plainStyle
 
-    /// - Parameter leadsToInterface: Whether browsers are sent on to the web interface.
+    /// - Parameter leadsToInterface: Whether browsers are redirected to the web interface.
     static func route(
         _ title: String,
         _ sections: [RouteSection],

@@ -18,7 +18,9 @@ package struct RuleConfigurationAPI: Sendable {
 
     /// The maximum number of versions of a group that are shown, and can be restored.
     private static let maximumHistory = 100
-    /// The base paths of this API: Mimir's, which Grafana appends to its data source URL, and the two of Cortex.
+    /// The base paths of this API: first Mimir's path under each prefix, then the two paths of Cortex.
+    ///
+    /// Grafana appends Mimir's path to its data source URL.
     private static let bases =
         Route.prefixes.map { $0 + "/config/v1/rules" } + ["/api/v1/rules", "/api/prom/rules"]
 
@@ -48,7 +50,8 @@ package struct RuleConfigurationAPI: Sendable {
     )
     private static let group = Route.Parameter("group", "the group, in the path", example: "disks")
 
-    /// - Parameter states: The API for requests that want rule states in Prometheus' JSON format.
+    /// - Parameter states: The API that answers requests for rule states in Prometheus' JSON format, which share a path
+    ///   with the list of groups.
     func routes(beside states: RulesAPI? = nil) -> [Route] {
         // Also accept the read scope, because Grafana lists the groups with a read-only token.
         reading(beside: states).map { route in
@@ -209,7 +212,9 @@ package struct RuleConfigurationAPI: Sendable {
 
     // MARK: Handlers
 
-    /// The groups in force, as YAML.
+    /// Returns the tenant's groups as YAML; a group from a file takes precedence over a stored group with the same key.
+    ///
+    /// - Parameter hasFolder: Whether the groups from files are included.
     private func documents(
         of tenant: TenantID,
         hasFolder: Bool = true

@@ -26,7 +26,7 @@ struct SearchRequest {
     private let isCaseSensitive: Bool
     private let order: Order
 
-    /// The default length of the time range, in milliseconds before now.
+    /// How long before now the time range starts if the request has no `start`, in milliseconds.
     private static let usualRange: Int64 = 3_600_000
     private static let maximumTerms = 32
 

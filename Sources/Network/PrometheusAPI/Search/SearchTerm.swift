@@ -87,7 +87,7 @@ private enum Subsequence {
             rating += Double((next - runStart) * (next - runStart))
             runEnd = next
         }
-        // The text after the last run costs half as much as a gap.
+        // Subtract for the text after the last run too, but only half as much as for a gap of the same length.
         if runEnd < text.count { rating -= Double(text.count - runEnd) * share * 0.5 }
         return rating
     }
@@ -102,7 +102,7 @@ private enum JaroWinkler {
     static func similarity(_ left: [Unicode.Scalar], _ right: [Unicode.Scalar]) -> Double {
         let (short, long) = left.count <= right.count ? (left, right) : (right, left)
         guard !short.isEmpty else { return 0 }
-        // The maximum distance between matching characters.
+        // Two equal characters match only if their positions differ by at most this much.
         let reach = max(long.count / 2 - 1, 0)
         var isTaken = [Bool](repeating: false, count: long.count)
         var matches: [Unicode.Scalar] = []

@@ -13,7 +13,7 @@ final class ConnectionMemory: ChannelInboundHandler {
 
     /// The size in bytes of the small read buffer, which equals the size of an HTTP/2 frame or a TLS record.
     private static let smallSize = 16 << 10
-    /// The buffer size at which a typical write request is read at once and need not be copied.
+    /// The size in bytes of the large read buffer, which holds a typical write request whole and so avoids a copy.
     private static let largeSize = 256 << 10
 
     private let ledger: MemoryLedger

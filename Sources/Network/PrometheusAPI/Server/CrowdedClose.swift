@@ -1,7 +1,7 @@
 internal import NIOCore
 internal import Synchronization
 
-/// Closes a connection without traffic while the server is near its limit on connections.
+/// Closes an idle connection while the server is near its connection limit.
 ///
 /// Otherwise the idle connections and stalled uploads of one client would make all other clients wait.
 final class CrowdedClose: ChannelDuplexHandler {

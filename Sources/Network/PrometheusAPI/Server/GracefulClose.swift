@@ -25,9 +25,11 @@ final class GracefulClose: ChannelDuplexHandler {
         case open
         /// A close was asked for, and responses are still being sent.
         case sending
-        /// All responses have been sent; further data from the client is read and dropped until it closes its end.
+        /// All responses have been sent; further data from the client is read and dropped until the client closes its
+        /// end.
         ///
-        /// Closing a socket with unread bytes resets the connection, and the client loses the response.
+        /// Without this state, a socket could be closed with unread bytes. That resets the connection, and the client
+        /// loses the response.
         case lingering
     }
 
@@ -143,7 +145,7 @@ final class GracefulClose: ChannelDuplexHandler {
             requests[requests.startIndex].keepsAlive = false
         }
         if isOld, head.status.mayHaveResponseBody, !head.headers.contains(name: "content-length") {
-            // Without chunked encoding, only the end of the connection tells where the body ends.
+            // An HTTP/1.0 client has no chunked encoding, so the connection must close to mark the end of the body.
             head.version = .http1_0
             requests[requests.startIndex].keepsAlive = false
         }

@@ -14,10 +14,10 @@ final class HTTP2Close: ChannelDuplexHandler {
 
     /// How long a client without streams may take to answer GOAWAY.
     static let goAwayTimeout = TimeAmount.seconds(2)
-    /// How long the client may take to close its end.
+    /// How long to wait for the client to close its end of the connection first.
     ///
-    /// The client sends window updates while it reads, and if one reached a closed socket, the connection would be
-    /// reset.
+    /// The client sends window updates while it reads a response. If an update reached a closed socket, the connection
+    /// would be reset.
     static let lingerTimeout = TimeAmount.seconds(5)
 
     /// Whether connections have to end with their next request, because the process stops.
@@ -46,7 +46,9 @@ final class HTTP2Close: ChannelDuplexHandler {
         self.context = nil
     }
 
-    /// Keeps the connection open until the stream has ended.
+    /// Counts `stream` as open until it has ended, which keeps the connection open.
+    ///
+    /// If the process is stopping, this also begins the graceful shutdown of the connection.
     func count(stream: any Channel) {
         openStreams += 1
         watchIdleness()

@@ -33,7 +33,7 @@ package final class HTTPServer: Service {
         /// The limit on open connections, beyond which clients wait until one closes; nil for no limit.
         package var connectionLimit: ConnectionLimit?
         package var resources = TenantResources()
-        /// The tenants that tenant patterns are matched against.
+        /// The known tenants, which are used to expand a tenant pattern into the tenants that match it.
         package var knownTenants: KnownTenants?
 
         package init(operations: OperationsAPI) { self.operations = operations }

@@ -5,7 +5,7 @@ internal import Scheduling
 internal import Traffic
 
 extension QueryAPI {
-    /// The approximate number of bytes of memory that one byte of JSON takes after parsing.
+    /// The approximate ratio of the memory that parsed JSON takes to the size of its text.
     private static let parsedSize = 6
 
     /// The trace search route.

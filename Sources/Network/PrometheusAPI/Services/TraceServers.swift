@@ -5,7 +5,7 @@ internal import Synchronization
 package final class TraceServers: Sendable {
     /// A function that sends a search with the given parameters, and returns the body of the response.
     ///
-    /// Its closure argument is called with the size in bytes of each part of the body.
+    /// The second argument is a callback, which gets the size in bytes of each part of the response body.
     package typealias Search =
         @Sendable ([(String, String)], @escaping @Sendable (Int) throws -> Void) async throws ->
         [UInt8]

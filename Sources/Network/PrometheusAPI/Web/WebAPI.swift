@@ -7,7 +7,7 @@ internal import Querying
 
 /// Serves the web interface.
 package struct WebAPI: Sendable {
-    /// The information that the page needs before its first request.
+    /// Facts about the server that the web interface needs before it sends its first API request.
     package struct Facts: Sendable {
         /// The version of Engram.
         package var version: String
@@ -21,7 +21,8 @@ package struct WebAPI: Sendable {
         package var notice: String
         /// Whether this process also accepts writes.
         package var takesWrites: Bool
-        /// The replication factor, which is how many times each series is counted in the statistics of all tenants.
+        /// The replication factor; the statistics across all tenants count each series this many times, once per
+        /// replica.
         package var replicationFactor: Int
 
         package init(

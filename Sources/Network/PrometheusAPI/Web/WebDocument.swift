@@ -1,7 +1,7 @@
 internal import HTTPTypes
 internal import Hummingbird
 
-/// The document that all pages of the web interface share.
+/// The HTML document that all pages of the web interface share.
 struct WebDocument {
     private let text: String
     /// The `ETag`, which changes with the files and with the facts embedded in the page.

@@ -74,7 +74,7 @@ struct WebFiles: Sendable {
         return text.map { File(text: $0, compressed: nil) }
     }
 
-    /// The content type for a file's extension; nil if it is not part of the interface.
+    /// The content type for a file's extension; nil if the web interface has no files with that extension.
     static func contentType(of path: String) -> String? {
         switch path.split(separator: ".").last {
         case "html": "text/html; charset=utf-8"

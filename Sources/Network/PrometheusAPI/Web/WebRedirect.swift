@@ -25,7 +25,8 @@ enum WebRedirect {
         )
     }
 
-    /// Returns the target page with its parameters in the URL fragment, where no proxy sees them.
+    /// Returns the relative URL of the target page, with the query parameters in the fragment, where no proxy sees
+    /// them.
     private static func place(_ name: String, query: String) -> String {
         let parameters = query.split(separator: "&")
         // A URL with exactly the parameters `g0.expr` and `g0.tab=1` is an alert's `generatorURL`, so open the Alerts

@@ -84,7 +84,8 @@ extension WriteFailure {
     var rpcCode: Int {
         switch status {
         case .forbidden: 7  // PERMISSION_DENIED
-        // OTLP clients retry RESOURCE_EXHAUSTED only if it comes with a retry delay, and this response has none.
+        // A request that is too large must not be retried. OTLP clients retry RESOURCE_EXHAUSTED only if it comes with
+        // a retry delay, and this response has none.
         case .contentTooLarge: 8  // RESOURCE_EXHAUSTED
         case .unsupportedMediaType: 12  // UNIMPLEMENTED
         case .tooManyRequests, .serviceUnavailable: 14  // UNAVAILABLE

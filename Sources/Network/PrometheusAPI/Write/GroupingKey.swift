@@ -7,7 +7,9 @@ enum GroupingKey {
     /// The label name suffix that marks a base64url-encoded value; it is needed if a value is empty or has a slash.
     private static let encodedSuffix = "@base64"
 
-    /// - Parameter parts: The parts of the path after `/metrics`, with their percent escapes.
+    /// Returns `others` with the labels from the path added; a label from the path replaces one with the same name.
+    ///
+    /// - Parameter parts: The segments of the path after `/metrics`, still percent-encoded.
     static func labels(of parts: [Substring], over others: Labels) throws(WriteFailure) -> Labels {
         guard parts.count.isMultiple(of: 2), parts.count <= 2 * PushAPI.maximumExtraLabels else {
             throw WriteFailure(

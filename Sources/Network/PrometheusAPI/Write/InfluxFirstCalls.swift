@@ -4,7 +4,8 @@ internal import JSONCoding
 
 /// Answers the requests that InfluxDB clients send before they write; the responses are constant, and need no tenant.
 ///
-/// The paths `/query` and `/health` belong to other routes, so a middleware intercepts these requests.
+/// Clients send these requests to `/query` and `/health`, but those paths belong to other routes. This type is
+/// therefore a middleware, which intercepts the requests before they reach those routes.
 struct InfluxFirstCalls: RouterMiddleware {
     private static let maximumSize = 4096
 

@@ -19,7 +19,7 @@ package struct WriteEndpoint: Sendable {
     /// Returns the current time in milliseconds since the Unix epoch.
     let now: @Sendable () -> Int64
 
-    /// The maximum number of bytes that are reserved for a body before they have arrived.
+    /// The maximum buffer capacity in bytes that is reserved in advance for a body that is still arriving.
     private static let usualBodySize = 1 << 20
 
     package init(

@@ -14,7 +14,7 @@ struct AnswerComparison {
 
     /// Returns descriptions of the differences; empty if the responses agree.
     ///
-    /// A is the first server, and B the second.
+    /// The descriptions call the first server A and the second server B.
     func differences(_ first: QueryAnswer, _ second: QueryAnswer) -> [String] {
         switch (first.data?.result, second.data?.result) {
         case (let first?, let second?): return differences(first, second)
@@ -69,7 +69,7 @@ struct AnswerComparison {
         return "\(count)at \(a.time / 1000): \(a.value) in A, \(b.value) in B"
     }
 
-    /// One sample; a histogram is a list of all its numbers.
+    /// One sample; for a histogram, `value` lists all the numbers of the histogram.
     private struct Point {
         /// Milliseconds since the Unix epoch.
         var time: Int64

@@ -192,7 +192,8 @@ package struct ServerComparison: Sendable {
     ///
     /// Prometheus usually serves its API at the root, and other servers serve it below `/prometheus`.
     private func found(_ client: Client) async throws -> ServerURL {
-        // Send the probe even if the URL has an explicit path, so that an unreachable server is noticed at once.
+        // Send the probe even if the URL has an explicit path and needs no detection, so that an unreachable server is
+        // noticed at once.
         guard try await lacksQueries(client), let root = client.side.server.atRoot else {
             return client.side.server
         }

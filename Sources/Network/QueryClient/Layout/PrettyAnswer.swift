@@ -50,13 +50,15 @@ enum PrettyAnswer {
             + "\nFrom \(first.date) to \(last.date), each graph from its MIN to its MAX.\(note)\n"
     }
 
-    /// Draws a sparkline: a bar for the maximum of each time interval, or a space if it has no finite value.
+    /// Draws a sparkline with one character for each time interval.
+    ///
+    /// The character is a bar for the maximum value in the interval, or a space if the interval has no finite value.
     private static func graph(
         _ points: [AnswerRow.Point],
         _ times: ClosedRange<Double>,
         width: Int
     ) -> String {
-        /// The index of the part that contains a number, if a range is divided into `count` equal parts.
+        /// Divides `range` into `count` equal parts, and returns the index of the part that contains `number`.
         func part(_ number: Double, of range: ClosedRange<Double>, count: Int) -> Int {
             let share = (number - range.lowerBound) / (range.upperBound - range.lowerBound)
             return share.isFinite ? min(count - 1, Int(share * Double(count))) : 0

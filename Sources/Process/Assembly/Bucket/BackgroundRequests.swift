@@ -24,7 +24,7 @@ package final class BackgroundRequests: ObjectStore {
         self.clock = clock
     }
 
-    /// Returns the total time since the previous call during which a background read or upload was in flight.
+    /// Returns for how long at least one background read or upload has been in flight since the previous call.
     func takeWaitingTime() -> Duration {
         state.withLock { state in
             state.count(adding: 0, at: clock.uptime)
