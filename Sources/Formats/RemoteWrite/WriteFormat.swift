@@ -1,10 +1,10 @@
 /// The decoder of one write format, which reads a message after ``BodyReader`` has decompressed it.
 package protocol WriteFormat: Sendable {
-    /// Adds what a message contains to `series`, which is empty.
+    /// Decodes a message into `series`, which must be empty.
     ///
-    /// - Parameter message: Not trusted, and not needed afterwards.
-    /// - Throws: ``WriteRequestError`` if nothing of the message may be stored. For a single item that cannot be
-    ///   read, call ``DecodedSeries/refuse(samples:because:)`` and continue.
+    /// - Parameter message: Untrusted input, which is not needed after the call.
+    /// - Throws: ``WriteRequestError`` if the whole message must be refused. If only a single item cannot be read, the
+    ///   implementation calls ``DecodedSeries/refuse(samples:because:)`` instead and continues.
     func read(
         _ message: UnsafeRawBufferPointer,
         limits: WriteRequestLimits,

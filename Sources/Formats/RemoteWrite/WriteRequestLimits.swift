@@ -35,9 +35,9 @@ public struct WriteRequestLimits: Sendable, Equatable {
     /// ``DecodedSeries/confirmLabels(ofRows:limits:)``.
     package var lookupSeed: TenantSeed?
 
-    /// Whether the samples come from a client, so that appended histograms have to pass the checks of remote write.
+    /// Whether the samples come from a client, in which case their histograms must pass all checks of remote write.
     ///
-    /// The results of rules do not have to pass these checks.
+    /// The results of rules are checked less strictly: for example, their histograms may have negative counts.
     package var isFromClient = false
 
     public init() {}

@@ -1,8 +1,9 @@
 /// Decodes the write requests of one protocol.
 public protocol WriteRequestReader: Sendable {
-    /// Returns the size of the decompressed body in bytes; it is called before memory is allocated for the body.
+    /// Returns the size in bytes that the body has after decompression.
     ///
-    /// If the size is an estimate that is too low, the additional memory is accounted for after decoding.
+    /// The caller reserves this much memory before it decodes the body. The size may be an estimate. If the estimate is
+    /// too low, the additional memory is accounted for after decoding.
     func decompressedSize(
         of body: UnsafeRawBufferPointer,
         limits: WriteRequestLimits

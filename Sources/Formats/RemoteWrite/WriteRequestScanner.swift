@@ -5,11 +5,12 @@ internal import MetricsModel
 /// Only samples are copied. For native histograms, exemplars and metadata the position is recorded (see
 /// ``HistogramMessage``, ``ExemplarMessage``, ``MetadataMessage``).
 ///
-/// The labels of a series are skipped as one run of bytes. If the run's fingerprint matches an existing series, the run
-/// is already a canonical series key. So only the labels of unknown series have to be read, with
-/// ``DecodedWriteRequest/canonicalise(row:in:maximumLabels:)``. If a series has the layout that Prometheus sends
-/// (``ScrapedSeries``), the run can even be hashed without finding its field boundaries; see
-/// ``WriteRequestLimits/lookupSeed``.
+/// The labels of a series are skipped as one run of bytes. A fingerprint is the hash of a canonical series key, so a
+/// run that hashes to the fingerprint of an existing series is known to be canonical. Only the labels of unknown series
+/// have to be parsed, with ``DecodedWriteRequest/canonicalise(row:in:maximumLabels:)``.
+///
+/// If a series has the layout that Prometheus sends (``ScrapedSeries``), the run can even be hashed without finding its
+/// field boundaries; see ``WriteRequestLimits/lookupSeed``.
 public enum WriteRequestScanner {
     private enum Field {
         static let timeSeries: UInt32 = 1

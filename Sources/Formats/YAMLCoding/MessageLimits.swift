@@ -9,7 +9,7 @@ package enum MessageLimits {
     /// The maximum size in bytes of the reason in a message.
     package static let maximumReasonSize = 1000
 
-    /// A text, or its start and "…" if it has more than `maximumSize` bytes.
+    /// Returns the text, shortened and ending in "…" if it has more than `maximumSize` bytes.
     package static func excerpt(_ text: String, maximumSize: Int = maximumExcerptSize) -> String {
         let bytes = text.utf8
         guard bytes.count > maximumSize else { return text }

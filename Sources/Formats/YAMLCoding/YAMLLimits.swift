@@ -11,7 +11,7 @@ package struct YAMLLimits: Sendable {
     ///
     /// A node that is repeated by an alias or a merge key counts each time.
     package var maximumNodeCount: Int
-    /// The maximum size in bytes of keys and scalars that aliases repeat.
+    /// The maximum total size in bytes of the keys and scalars that are repeated through aliases.
     package var maximumRepeatedSize: Int
 
     /// The default limits for files; some kinds of file define their own.

@@ -20,7 +20,9 @@ extension YAMLNode {
         return isNull ? "" : text
     }
 
-    /// `true`, `yes`, `y` and `on`, or their opposites, in any letter case; nil for other values.
+    /// The value as a Boolean; nil if it is not one of the accepted words.
+    ///
+    /// `true`, `yes`, `y` and `on` are true, and their opposites are false. Letter case is ignored.
     package var boolean: Bool? {
         switch text?.lowercased() {
         case "true", "yes", "y", "on": true

@@ -75,9 +75,9 @@ package struct YAMLReader {
         }
     }
 
-    /// The next value; nil at the end of the list or mapping around it.
+    /// Reads the next value; returns nil at the end of the enclosing list or mapping.
     ///
-    /// - Parameter depth: The number of lists and mappings around it.
+    /// - Parameter depth: The number of lists and mappings that enclose the value.
     private mutating func value(depth: Int) throws(YAMLError) -> Measured? {
         let event = try parser.next()
         let before = (nodeCount: nodeCount, size: size)
@@ -166,7 +166,7 @@ package struct YAMLReader {
         return (YAMLNode(.mapping(entries), at: position), height)
     }
 
-    /// Returns the entries that `<<: *small` or `<<: [*small, *late]` merges into a mapping.
+    /// Returns the entries that a merge key, such as `<<: *a` or `<<: [*a, *b]`, adds to a mapping.
     private mutating func entries(
         toMerge node: YAMLNode,
         at position: YAMLPosition
@@ -176,7 +176,8 @@ package struct YAMLReader {
             guard let mapping = source.mapping else {
                 throw YAMLError(.mergedValueIsNotMapping, at: position)
             }
-            // Count merged entries again, because nested merge keys copy them repeatedly even without an alias.
+            // The entries were counted when they were read, but each merge counts them again. Nested merge keys copy
+            // the same entries many times, even without an alias, and the node limit must bound that work.
             try count(nodes: mapping.count, at: position)
             entries += mapping
         }

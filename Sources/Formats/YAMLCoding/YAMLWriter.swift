@@ -9,8 +9,8 @@ package final class YAMLWriter {
 
     /// Returns YAML text that ``YAMLReader`` reads back as the same values.
     ///
-    /// A scalar is quoted if its text cannot be written in the ``YAMLNode/Style`` that it has. A key is quoted unless
-    /// it is a plain identifier.
+    /// Each scalar is written in its own ``YAMLNode/Style`` if its text allows that, and in quotes otherwise. A key is
+    /// quoted unless it is a plain identifier.
     package static func text(of root: YAMLNode) -> String {
         let writer = YAMLWriter()
         writer.emit { yaml_stream_start_event_initialize($0, YAML_UTF8_ENCODING) }

@@ -84,6 +84,8 @@ package final class AlertCredentials: Sendable {
     }
 
     /// Returns the content of a file as UTF-8; empty if `path` is empty.
+    ///
+    /// - Parameter key: The configuration key that names the file, for error messages.
     private static func read(_ key: String, _ path: String) throws(AlertFileError) -> [UInt8] {
         guard !path.isEmpty else { return [] }
         func refuse(_ reason: String) -> AlertFileError {

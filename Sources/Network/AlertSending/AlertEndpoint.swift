@@ -1,7 +1,7 @@
 /// Where requests with alerts go.
 struct AlertEndpoint: Sendable {
     var url: AlertReceiverURL
-    /// The resolved server of ``url`` that receives the alerts; nil to connect by the host name in the URL.
+    /// The server that DNS discovery found for ``url``; nil to connect to the host name in the URL.
     var server: FoundServer?
     /// Whether the receiver is a webhook rather than an Alertmanager.
     var isWebhook = false

@@ -5,9 +5,9 @@ internal import Foundation
 package struct AlertReceiverURL: Sendable, Equatable, CustomStringConvertible {
     /// How the host in the URL is resolved.
     package enum Lookup: Sendable {
-        /// All servers at the addresses of the host.
+        /// The alerts go to every address that the host name resolves to.
         case addresses
-        /// All servers in the SRV records of a name such as `_web._tcp.alertmanager`.
+        /// The alerts go to every server in the SRV records of the host name, such as `_web._tcp.alertmanager`.
         case services
     }
 

@@ -33,7 +33,7 @@ package final class AlertSender: Service {
             externalURL: externalURL
         )
         self.lookupInterval = lookupInterval
-        // Tenants with the same URL share its connections and metrics.
+        // Tenants with the same Alertmanager URL share one `AlertmanagerSet`, with its connections and metrics.
         var sets: [AlertmanagerSet] = []
         func set(at url: AlertReceiverURL) -> any AlertSink {
             if let known = sets.first(where: { $0.url == url }) { return known }
@@ -84,7 +84,7 @@ package final class AlertSender: Service {
 
     func run() async throws {
         guard !alertmanagers.isEmpty || !webhooks.isEmpty else {
-            // Keep running, because the process exits when any service returns.
+            // There are no receivers, but wait for the shutdown anyway: the process exits when any service returns.
             try? await gracefulShutdown()
             return
         }

@@ -12,13 +12,13 @@ package struct AlertSettings: Sendable, Equatable {
     package var webhooks: [AlertReceiverURL] = []
     /// The file with certificate authorities that are trusted in addition to the system's.
     package var tlsTrustRootsFile = ""
-    /// The client certificate; it and the key file are set together, or not at all.
+    /// The file with the client certificate; it and ``tlsKeyFile`` must be both set or both empty.
     package var tlsCertificateFile = ""
     package var tlsKeyFile = ""
 
     package init() {}
 
-    /// Hashes that identify the webhooks in stored alert states, which must not contain the secret URLs.
+    /// Hashes that identify the webhooks in stored alert states; the URLs are secret and must not be stored.
     package var webhookIDs: [String] {
         webhooks.map { url in
             let bytes = Array((url.origin + url.path).utf8)

@@ -82,7 +82,8 @@ final class AlertmanagerSet: AlertSink {
                         tasks.addTask { await transport.serve(receiver, at: endpoint) }
                     }
                 } catch  where isFirst {
-                    // The first lookup has failed. Fail the queued alerts, so that they count as undelivered.
+                    // The first lookup has failed, so there is no address to send to. Make each delivery of the
+                    // placeholder receiver fail with the lookup error, so that its alerts count as undelivered.
                     for (_, unknown) in state.withLock({ $0.members }) {
                         tasks.addTask { await unknown.run { _, _ in throw error } }
                     }
@@ -120,8 +121,8 @@ final class AlertmanagerSet: AlertSink {
 
     /// Returns the servers that the host name resolves to.
     ///
-    /// If a proxy is used, it receives the host name instead of an IP address. The proxy may allow only names, or it
-    /// may be the only host that can resolve them.
+    /// If requests go through a proxy, the server is identified by its host name instead of an IP address. The proxy
+    /// may accept only names, or it may be the only machine that can resolve the name.
     private func servers() async throws -> [FoundServer] {
         let byName = FoundServer(host: url.host, port: url.port)
         guard url.lookup == .addresses, isProxied(byName) else {
@@ -154,8 +155,8 @@ final class AlertmanagerSet: AlertSink {
         func stays(_ member: Member) -> Bool { member.server.map(found.contains) ?? false }
         let gone = state.members.filter { !stays($0) }.map(\.receiver)
         for receiver in gone { receiver.leave() }
-        // An Alertmanager may come back with another address. So new receivers inherit the queued alerts of the removed
-        // receiver that has the longest queue.
+        // An Alertmanager may have changed its address, in which case its queued alerts must not be lost. Each new
+        // receiver therefore inherits the longest queue among the removed receivers.
         let former = gone.max { $0.count < $1.count }
         var known = Set(state.members.compactMap(\.server))
         let new = found.filter { known.insert($0).inserted }.map { server -> Member in

@@ -4,7 +4,7 @@ internal import NIOPosix
 
 /// One server behind the name in a URL.
 struct FoundServer: Sendable, Hashable {
-    /// The name that its certificate must have.
+    /// The host name that the server's TLS certificate must contain.
     var host: String
     /// The IP address; nil to connect by host name.
     var address: String?
@@ -19,7 +19,7 @@ package struct ServerLookup: Sendable {
     /// Finds the IP addresses of a host; may block.
     var resolve: @Sendable (String) throws -> [String] = { try addresses(of: $0) }
 
-    /// The maximum number of servers of one name.
+    /// The maximum number of servers that are used for one host name.
     static let maximumCount = 100
 
     /// - Throws: ``LookupFailure`` if there is no server, `CancellationError` if the task was cancelled.
@@ -47,7 +47,7 @@ package struct ServerLookup: Sendable {
             || inet_pton(AF_INET6, host, &address) == 1
     }
 
-    /// Runs a call that blocks; a cancelled task does not wait for its end.
+    /// Runs a blocking call on another thread; if the task is cancelled, it stops waiting for the call.
     private static func offload<Value: Sendable>(
         _ work: @escaping @Sendable () throws -> Value
     ) async throws -> Value {

@@ -8,7 +8,9 @@ internal import Telemetry
 enum IngesterMethod: String, CaseIterable {
     /// Stream in both directions: ``PushMessage`` to the server, ``PushReply`` back, in any order.
     case write = "Write"
-    /// Takes a ``SelectMessage`` and returns a list of series; the next four methods also take one and return a list.
+    /// Takes a ``SelectMessage`` and returns a list of series.
+    ///
+    /// The next four methods also take a ``SelectMessage`` and return a list.
     case select = "Select"
     case series = "Series"
     case labelNames = "LabelNames"
@@ -18,7 +20,7 @@ enum IngesterMethod: String, CaseIterable {
     case metadata = "Metadata"
     /// Takes a ``SelectMessage`` without matchers; returns an empty list once the tenant's samples are flushed.
     case storeSamples = "StoreSamples"
-    /// Takes a ``SelectMessage`` and returns ``SeriesPieceMessage``s; the last one is marked.
+    /// Takes a ``SelectMessage`` and returns ``SeriesPieceMessage``s, the last of which has `isLast` set.
     case streamSeries = "StreamSeries"
     case countedSeries = "CountedSeries"
     /// Asks for the timestamp from which onwards the ingester has all of a tenant's samples in memory.
@@ -43,8 +45,9 @@ enum IngesterMethod: String, CaseIterable {
     case ruleHeartbeats = "RuleHeartbeats"
     /// Asks for the stamp of the ingester's write-ahead log, a number that increases as the log grows.
     ///
-    /// Takes a ``SelectMessage`` whose `label` holds the last stamp that the caller has seen; returns a list with one
-    /// stamp. If the log has never had the caller's stamp, the ingester runs on an old copy of its disk.
+    /// Takes a ``SelectMessage`` whose `label` holds the last stamp that the caller has seen; returns a list with the
+    /// current stamp. If the log never reached the stamp that the caller saw, the ingester is running on an old copy of
+    /// its disk.
     case logStamp = "LogStamp"
     /// Takes a ``SelectMessage`` whose `label` names another ingester that has missed writes; returns an empty list.
     case missedWrites = "MissedWrites"

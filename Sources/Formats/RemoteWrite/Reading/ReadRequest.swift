@@ -2,7 +2,7 @@ package import MetricsModel
 
 /// The message `prometheus.ReadRequest` of remote read.
 package struct ReadRequest: Sendable {
-    /// Selects series and a time range that includes both ends.
+    /// One query of the request: matchers that select series, and a time range that includes both ends.
     package struct Query: Sendable, Equatable {
         /// Milliseconds since the Unix epoch.
         package var start: Int64 = 0
@@ -14,7 +14,7 @@ package struct ReadRequest: Sendable {
     package enum Form: UInt64, Sendable {
         /// One message with all samples.
         case samples = 0
-        /// A message for each series, with chunks of Prometheus.
+        /// A stream of messages, each with one series whose samples are in Prometheus's chunk encoding.
         case streamedChunks = 1
     }
 

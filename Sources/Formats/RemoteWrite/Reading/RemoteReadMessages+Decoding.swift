@@ -39,7 +39,7 @@ extension RemoteReadMessages {
         }
     }
 
-    /// Reads the series of a compressed `prometheus.ReadResponse` to one query.
+    /// Reads the series of a compressed `prometheus.ReadResponse` that answers a single query.
     ///
     /// - Parameter limit: The maximum number of bytes after decompression.
     /// - Throws: ``ReadAnswerError``, or the error of `take`.

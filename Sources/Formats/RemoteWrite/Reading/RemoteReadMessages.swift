@@ -48,7 +48,9 @@ package enum RemoteReadMessages {
         message.doubles(16, histogram.customBounds)
     }
 
-    /// The tag and length that precede one query's result of `size` bytes in a `prometheus.ReadResponse`.
+    /// Returns the protobuf tag and length that precede the result of one query in a `prometheus.ReadResponse`.
+    ///
+    /// - Parameter size: The size of the encoded result in bytes.
     package static func beginning(ofResultWith size: Int) -> [UInt8] {
         var field: [UInt8] = [0x0a]
         field.appendVarint(UInt64(size))

@@ -26,9 +26,10 @@ extension SnappyBlock {
         }
     }
 
-    /// Compresses a part of a block that is not yet complete.
+    /// Compresses one part of a block, so that the block can be built piece by piece.
     ///
-    /// A block consists of ``beginning(of:)`` for the total decompressed size, followed by its parts.
+    /// A complete block starts with the bytes that ``beginning(of:)`` returns for the total decompressed size. The
+    /// compressed parts follow in order.
     package static func part(_ bytes: [UInt8]) -> [UInt8] {
         let block = compress(bytes)
         // Drop the varint size prefix.

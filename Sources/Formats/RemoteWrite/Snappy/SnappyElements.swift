@@ -1,7 +1,8 @@
-/// Decompresses the elements of a snappy block: literal bytes, and copies of earlier ones.
+/// Decompresses the elements of a snappy block, each of which is a run of literal bytes or a copy of earlier output.
 ///
-/// Debian's libsnappy takes twice as long for a write request, because it calls a function for each copy. The fast path
-/// here always copies 16 or 64 bytes, even if the element is shorter; the next element overwrites the excess bytes.
+/// Debian's libsnappy takes twice as long as this code to decompress a write request, because it calls a function for
+/// each copy. The fast path here always copies 16 or 64 bytes, even if the element is shorter; the next element
+/// overwrites the excess bytes.
 enum SnappyElements {
     /// The number of bytes after the end of the decompressed data that may be overwritten.
     static let slack = 64

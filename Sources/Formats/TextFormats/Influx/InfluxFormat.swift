@@ -55,9 +55,10 @@ package final class InfluxFormat: WriteFormat {
         return !parser.fields.isEmpty
     }
 
-    /// The string fields skipped in the body that was read; nil if it had none.
+    /// The string fields that were skipped while the body was read; nil if the body had none.
     ///
-    /// They are not refused, because the usual inputs of Telegraf produce string fields in every batch.
+    /// String fields are skipped rather than refused, because Telegraf's usual input plugins produce them in every
+    /// batch.
     package var skippedStrings: SkippedStrings? { skipped.withLock { $0 } }
 
     package func read(
@@ -135,7 +136,8 @@ package final class InfluxFormat: WriteFormat {
                     )
                     continue
                 }
-                // Each field repeats all tags of its line. The limit on a request's label bytes bounds this expansion.
+                // The series key of each field repeats all tags of the line, so the keys can be far larger than the
+                // body. `limits.maximumKeyBytes` bounds their total size.
                 try key.withUnsafeBufferPointer { key throws(WriteRequestError) in
                     try series.append(
                         key: UnsafeRawBufferPointer(key),

@@ -114,8 +114,8 @@ struct InfluxLineParser: ~Copyable {
 
     /// Skips a string, which may contain line feeds; an unterminated string invalidates only its own line.
     ///
-    /// The search for the closing quote never goes past the start of the next string, so no text is searched more than
-    /// twice.
+    /// If the closing quote is missing, the search stops at the opening quote of the next string at the latest. No part
+    /// of the body is therefore searched more than twice.
     private mutating func skipString(_ cursor: inout TextCursor) throws(LineFault) {
         var rest = cursor
         rest.position += 1

@@ -26,7 +26,8 @@ package enum InfluxPrecision: Sendable {
         }
     }
 
-    /// Reads a timestamp as milliseconds, and refuses one that evidently has another unit.
+    /// Reads a timestamp and converts it to milliseconds; throws if its magnitude shows that its unit is not this
+    /// precision.
     func takeTimestamp(_ cursor: inout TextCursor) throws(LineFault) -> Int64 {
         let start = cursor
         guard let number = cursor.takeInteger(), cursor.isAtBreak else {

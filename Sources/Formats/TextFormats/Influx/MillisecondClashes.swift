@@ -2,7 +2,8 @@ internal import MetricsModel
 
 /// Finds samples of one series whose timestamps differ, but become equal when truncated to milliseconds.
 ///
-/// If the values of such samples are equal too, ingesters would treat them as duplicates of one sample.
+/// Ingesters cannot detect every such clash: if the values are equal too, the samples look like duplicates of one
+/// sample.
 struct MillisecondClashes {
     /// The number of digits of a present-day timestamp in milliseconds.
     private static let storedDigits = 13

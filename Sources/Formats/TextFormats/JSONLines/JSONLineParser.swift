@@ -1,14 +1,18 @@
 package import MetricsModel
 
-/// Reads the lines of VictoriaMetrics' export, and those of ``JSONLinesWriter``.
+/// Reads the JSON lines that VictoriaMetrics exports or that ``JSONLinesWriter`` writes.
 ///
 /// A line is `{"metric":{…},"values":[…],"timestamps":[…]}`. Times are milliseconds. A value may be `null` for the
-/// stale marker, or `"NaN"`, `"Infinity"` or `"-Infinity"`; NaNs lose their other bits. Our own lines may also have:
+/// stale marker, or `"NaN"`, `"Infinity"` or `"-Infinity"`. The format does not preserve the bit pattern of any NaN
+/// except the stale marker.
+///
+/// A line of ``JSONLinesWriter`` may also have:
 /// - `starts`: a start timestamp for each value, 0 if unknown;
 /// - `histograms`: objects with `timestamp`, `start`, `schema`, `resetHint` as in remote write, `count`, `sum`,
-///   `zeroThreshold`, `zeroCount`, `customBounds`, `positiveIndexes`, `positiveCounts` and the same for `negative`;
+///   `zeroThreshold`, `zeroCount`, `customBounds`, `positiveIndexes`, `positiveCounts`, `negativeIndexes` and
+///   `negativeCounts`;
 /// - `exemplars`: objects with `labels`, `timestamp` and `value`;
-/// - instead of all that, `metadata`: an object with `name`, `type`, `help` and `unit`.
+/// - instead of a series, `metadata`: an object with `name`, `type`, `help` and `unit`.
 ///
 /// Other members are skipped. The floats of a long line are returned in pieces, after the whole line has been checked.
 package struct JSONLineParser: ~Copyable {
@@ -77,7 +81,7 @@ package struct JSONLineParser: ~Copyable {
         return .series
     }
 
-    /// Replaces ``samples`` with the next piece of the floats; false if there is none.
+    /// Replaces ``samples`` with the next piece of the line's floats; returns false if no piece is left.
     ///
     /// - Parameter line: The line that was last passed to ``read(_:didAdvance:)``.
     package mutating func readNextPiece(of line: TextBytes) throws(LineFault) -> Bool {

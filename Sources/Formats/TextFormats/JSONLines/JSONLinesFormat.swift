@@ -24,8 +24,8 @@ package struct JSONLinesFormat: WriteFormat {
         into series: inout DecodedSeries
     ) throws(WriteRequestError) {
         // The parser returns the floats of a line in pieces, but this function reads only the first piece. That is
-        // enough, because a piece holds one sample more than the limit allows. A line with a second piece is therefore
-        // refused anyway.
+        // enough: a full piece already exceeds `maximumSamples` by one, so a line that has a second piece is refused
+        // anyway.
         var parser = JSONLineParser(
             maximumLabels: limits.maximumLabels,
             pieceSize: limits.maximumSamples + 1,

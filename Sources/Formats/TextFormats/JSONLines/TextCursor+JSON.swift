@@ -48,8 +48,8 @@ extension TextCursor {
     @inline(__always)
     mutating func takeJSONFloat() throws(LineFault) -> Double {
         skipBlanks()
-        // An unquoted NaN means the stale marker. Only old versions of VictoriaMetrics write it, and they store no
-        // other NaN.
+        // An unquoted `NaN` is read as the stale marker. Only old versions of VictoriaMetrics write it, and the stale
+        // marker is the only NaN that those versions store.
         if let value = takeFloat() { return value.isNaN ? StaleMarker.value : value }
         if take(word: "null") { return StaleMarker.value }
         var rest = self

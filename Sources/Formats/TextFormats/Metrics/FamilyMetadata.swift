@@ -21,7 +21,9 @@ struct FamilyMetadata {
     private(set) var current: MetricMetadata?
     /// The metadata of the previous metric, until the caller takes it.
     var finished: MetricMetadata?
-    /// The label with a numeric value (`le` or `quantile`) in the series of the current metric.
+    /// The name of the label that has a numeric value in the series of the current metric.
+    ///
+    /// It is `le` for a histogram, `quantile` for a summary, and nil for other metric types.
     private(set) var boundLabel: StaticString?
 
     /// Reads the rest of a line, after the name of the metric.

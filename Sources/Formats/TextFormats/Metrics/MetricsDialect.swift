@@ -23,7 +23,8 @@ package enum MetricsDialect: Sendable {
         self = isLarge ? .prometheus : .openMetrics
     }
 
-    /// Reads the timestamp of a sample as milliseconds, and refuses one that evidently has another unit.
+    /// Reads the timestamp of a sample as milliseconds; throws if its magnitude shows that it is not in this dialect's
+    /// unit.
     @inline(__always)
     func takeTimestamp(_ cursor: inout TextCursor) throws(LineFault) -> Int64 {
         let start = cursor

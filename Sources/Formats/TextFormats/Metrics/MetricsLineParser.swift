@@ -41,8 +41,8 @@ package struct MetricsLineParser: ~Copyable {
     private var exemplar: (key: TextBytes, value: Double, timestamp: Int64?) = (.empty, 0, nil)
     private var family = FamilyMetadata()
 
-    /// - Parameter normalisesBounds: Whether `le` of histograms and `quantile` of summaries are written as
-    ///   Prometheus 3 stores them.
+    /// - Parameter normalisesBounds: Whether to rewrite the values of the `le` label of histograms and the `quantile`
+    ///   label of summaries in the form that Prometheus 3 stores, such as `1.0` for `1`.
     package init(
         dialect: MetricsDialect?,
         normalisesBounds: Bool,
@@ -155,7 +155,8 @@ package struct MetricsLineParser: ~Copyable {
         cursor.skipBlanks()
         guard !(word.equals("EOF") && cursor.isAtEnd) else { return .end }
         guard let part = FamilyMetadata.Part(word) else { return .nothing }
-        // Drop the cached series key, because the metric type decides whether `le` or `quantile` is normalised.
+        // Drop the cached series key, which this line may make outdated: the line can change the metric type, and the
+        // type decides whether `le` or `quantile` is normalised.
         if normalisesBounds { series = (.empty, .empty) }
         otherLabels.removeAll()
         let start = cursor.position

@@ -40,9 +40,9 @@ package enum MetricsSyntax {
         return result
     }
 
-    /// Replaces `\\`, `\"` and `\n`; other backslashes stay, as in Prometheus.
+    /// Unescapes the sequences `\\`, `\"` and `\n`; any other backslash is kept, as in Prometheus.
     ///
-    /// - Parameter target: At least as large as the text.
+    /// - Parameter target: A buffer that is at least as large as the text.
     /// - Returns: The number of bytes written.
     static func unescape(_ text: TextBytes, to target: UnsafeMutableBufferPointer<UInt8>) -> Int {
         var (cursor, count) = (TextCursor(text), 0)

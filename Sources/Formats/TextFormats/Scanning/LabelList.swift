@@ -1,15 +1,16 @@
 internal import MetricsModel
 
-/// Collects the labels of a line in any order, and makes a series key of them.
+/// Collects the labels of a line in any order, and builds a series key from them.
 ///
-/// Names and values stay in the line unless they have to be changed. The memory is used again for the next line.
+/// Names and values point into the line; they are copied to the list's own buffer only if they must be changed, for
+/// example unescaped. The buffer is reused for the next line.
 struct LabelList: ~Copyable {
     private var labels: [(name: TextBytes, value: TextBytes)] = []
     private let maximumCount: Int
     /// Holds changed names and values, and the key.
     private var memory = UnsafeMutableBufferPointer<UInt8>.allocate(capacity: 1024)
     private var used = 0
-    /// Memory that became too small, and to which labels may still point.
+    /// Earlier buffers that became too small; they are kept because labels may still point into them.
     private var outgrown: [UnsafeMutableBufferPointer<UInt8>] = []
 
     static var metricName: TextBytes { TextBytes("__name__") }
@@ -38,7 +39,9 @@ struct LabelList: ~Copyable {
         if !value.isEmpty { labels.append((name, value)) }
     }
 
-    /// Stores and returns the bytes that `write` produces; the closure returns how many it wrote.
+    /// Lets `write` fill up to `size` bytes of the list's buffer, and returns the written bytes.
+    ///
+    /// The closure returns the number of bytes that it wrote.
     @inline(__always)
     mutating func keep(
         atMost size: Int,

@@ -1,4 +1,6 @@
-/// Why a line cannot be read; it allocates nothing, because a text may have millions of broken lines.
+/// The reason why a line cannot be read.
+///
+/// Creating this error allocates no memory, because a text may have millions of broken lines.
 package struct LineFault: Error {
     private let reason: StaticString
     /// The offset in the text that was being read.

@@ -36,7 +36,7 @@ package enum TextBody {
         try converted.withUnsafeBufferPointer(read)
     }
 
-    /// A hint to add to the message about a broken line of this body.
+    /// Returns a hint about lost line breaks to append to an error message; empty if the body contains a line feed.
     static func advice(for text: TextBytes) -> String {
         text.contains(.lineFeed)
             ? ""

@@ -116,8 +116,9 @@ extension TextCursor {
 
     /// The float nearest to `digits` × 10^`exponent`; nil if 5^|`exponent`| does not fit into 64 bits.
     ///
-    /// The product or quotient is computed to 63 bits or more. Its lowest bit is set if there is a remainder, so the
-    /// conversion to 53 bits rounds as it would round the exact number.
+    /// The function multiplies or divides `digits` by that power of five, and keeps 63 or more bits of the result. If
+    /// the result is inexact, its lowest bit is set, so that the conversion to 53 bits rounds as it would round the
+    /// exact number.
     @inline(__always)
     private static func float(_ digits: UInt64, timesTenTo exponent: Int) -> Double? {
         guard exponent != 0, digits != 0 else { return Double(digits) }

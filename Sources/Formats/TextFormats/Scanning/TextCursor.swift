@@ -40,7 +40,7 @@ struct TextCursor {
         return true
     }
 
-    /// Skips some bytes, if they come next.
+    /// Skips the given bytes if they come next, and returns whether they did.
     @inline(__always)
     mutating func take(_ bytes: TextBytes) -> Bool {
         guard bytes.count <= text.count &- position, let wanted = bytes.baseAddress,

@@ -2,7 +2,7 @@ internal import MetricsModel
 
 /// Formats timestamps and values into a buffer, which the caller must make large enough.
 ///
-/// About 30 ns a point for whole numbers and short decimals, 130 ns for others.
+/// Formatting a point takes about 30 ns if its value is a whole number or a short decimal, and about 130 ns otherwise.
 package struct NumberText {
     /// The maximum number of bytes that one point takes: 22 for the time, 26 for the value, and the punctuation.
     package static var maximumSize: Int { 64 }
@@ -107,7 +107,7 @@ package struct NumberText {
 }
 
 extension [UInt8] {
-    /// Appends at most ``NumberText/maximumSize`` bytes.
+    /// Appends the text that the closure writes, which must not be longer than ``NumberText/maximumSize`` bytes.
     @inline(__always)
     mutating func appendNumber(_ write: (inout NumberText) -> Void) {
         withUnsafeTemporaryAllocation(of: UInt8.self, capacity: NumberText.maximumSize) { room in

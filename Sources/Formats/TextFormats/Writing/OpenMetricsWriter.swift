@@ -1,9 +1,9 @@
 package import MetricsModel
 
-/// Writes series as OpenMetrics with timestamps, from which `promtool` can create blocks.
+/// Writes series as OpenMetrics text with timestamps, which `promtool` can convert to blocks.
 ///
-/// Histograms with custom bounds become classic ones. As the specification says, a line has at most one exemplar, and
-/// only metrics whose names end in `_total` or `_bucket` have exemplars.
+/// Native histograms with custom bounds are written as classic histograms. As the specification says, a line has at
+/// most one exemplar, and only metrics whose names end in `_total` or `_bucket` have exemplars.
 package struct OpenMetricsWriter: SeriesTextWriter {
     package var bytes: [UInt8] = []
     package private(set) var omitted = OmittedData()

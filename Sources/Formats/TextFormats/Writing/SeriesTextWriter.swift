@@ -26,7 +26,7 @@ package struct OmittedData: Sendable, Equatable {
 
     package init() {}
 
-    /// A sentence for each count that is not 0.
+    /// Messages for the user, one for each kind of data that was omitted.
     package var notes: [String] {
         [
             (staleMarkers, "stale markers"), (histograms, "native histograms"),

@@ -31,7 +31,7 @@ final class CallHandler: ChannelDuplexHandler {
         try? context.channel.syncOptions?.setOption(.autoRead, value: false)
     }
 
-    /// Ends the call after a time; must be called on the event loop.
+    /// Sets the call's deadline to `timeout` from now; must be called on the event loop.
     func limit(to timeout: Duration, on loop: any EventLoop) {
         deadline?.cancel()
         deadline = loop.scheduleTask(in: TimeAmount(timeout)) { [call] in
@@ -107,7 +107,8 @@ final class CallHandler: ChannelDuplexHandler {
     ) {
         switch role {
         case .server:
-            // The client gives up after the same timeout (`PROTOCOL-HTTP2`, "Client Cancellation").
+            // End the call on the server when the client's timeout expires, because the client stops waiting then
+            // (`PROTOCOL-HTTP2`, "Client Cancellation").
             if let timeout = CallHeaders.timeout(of: frame.headers) {
                 limit(to: timeout, on: context.eventLoop)
             }

@@ -5,7 +5,7 @@ internal import NIOPosix
 internal import Synchronization
 internal import Telemetry
 
-/// Accepts connections, and passes the calls on them to tasks.
+/// Accepts connections, and handles each incoming call in its own task.
 final class CallServer: Sendable {
     private struct State {
         var listener: (any Channel)?
@@ -132,8 +132,8 @@ final class CallServer: Sendable {
             CallHandler(call, .server, limit: settings.maximumMessageSize)
         )
         change { $0.taskCount += 1 }
-        // Use an unstructured task. A child task would have to be added to a task group, and would have to watch for
-        // the end of the stream itself. That would wake three more threads.
+        // Use an unstructured task, because a child task would wake three more threads. The extra wake-ups would come
+        // from adding the child to a task group and from watching for the end of the stream inside the child.
         let task = Task {
             await answer(call)
             change { $0.taskCount -= 1 }

@@ -21,7 +21,7 @@ final class ClientConnection: Sendable {
     private let state = Mutex(State())
     /// Set once the server has answered in HTTP/2, or the connection attempt has failed.
     private let decided = StopSignal()
-    /// Set when no more calls can begin.
+    /// Set once the connection accepts no new calls.
     let retired = StopSignal()
 
     init(settings: TransportSettings) { self.settings = settings }

@@ -15,7 +15,10 @@ enum ConnectionFault {
         }
     }
 
-    /// Finds `CERTIFICATE_VERIFY_FAILED` in `error:1000007d:SSL routines:…:CERTIFICATE_VERIFY_FAILED at FILE:LINE`.
+    /// Extracts the reason from an error text of the TLS library, as lower-case words.
+    ///
+    /// For example, `error:1000007d:SSL routines:…:CERTIFICATE_VERIFY_FAILED at FILE:LINE` becomes `certificate verify
+    /// failed`.
     private static func reason(_ error: String) -> String {
         let name = error.split(separator: ":").first {
             $0.contains("_")

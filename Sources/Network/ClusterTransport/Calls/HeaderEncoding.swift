@@ -41,7 +41,8 @@ enum HeaderEncoding {
 
     /// Encodes a duration as a `grpc-timeout` value: a number and its unit ("Timeout").
     ///
-    /// The specification allows eight digits, but earlier versions of Engram read only seven.
+    /// The number has at most seven digits. The specification allows eight, but earlier versions of Engram read only
+    /// seven.
     static func timeout(_ duration: Duration) -> String {
         let limit: Int64 = 9_999_999
         let milliseconds = max(1, Int64(duration / .milliseconds(1)))

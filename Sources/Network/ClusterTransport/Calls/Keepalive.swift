@@ -5,7 +5,7 @@ struct Keepalive {
     enum Step: Equatable {
         /// Nothing to do before this time.
         case wait(until: NIODeadline)
-        /// Send a ping, and look again at this time.
+        /// Send a ping, and call `next(at:)` again at the `until` time.
         case ping(until: NIODeadline)
         case giveUp
     }
@@ -23,7 +23,7 @@ struct Keepalive {
         isAsked = false
     }
 
-    /// Returns the next step; call it again at the `until` time of that step.
+    /// Returns the next step; the caller must call this method again at the `until` time of that step.
     mutating func next(at now: NIODeadline) -> Step {
         if isAsked { return .giveUp }
         guard lastHeard + time <= now else { return .wait(until: lastHeard + time) }

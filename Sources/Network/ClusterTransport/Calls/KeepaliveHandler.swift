@@ -57,7 +57,9 @@ final class KeepaliveHandler: ChannelInboundHandler {
     }
 }
 
-/// Frames that are written without the HTTP/2 handler (RFC 9113, section 4.1: size, type, flags, stream, payload).
+/// HTTP/2 frames that are written as raw bytes, bypassing the HTTP/2 handler.
+///
+/// The fields of a frame are size, type, flags, stream and payload (RFC 9113, section 4.1).
 enum RawFrame {
     static let ping = ByteBuffer(
         bytes: [0, 0, 8, 6, 0, 0, 0, 0, 0] + [UInt8](repeating: 0, count: 8)

@@ -15,7 +15,7 @@ struct PayloadReader {
     /// Whether the stream may end here.
     var isBetweenMessages: Bool { partial.readableBytes == 0 }
 
-    /// Takes the next message out of received bytes; nil once they are used up.
+    /// Takes the next complete message out of `bytes`; returns nil if the bytes run out before a message is complete.
     mutating func next(from bytes: inout ByteBuffer) throws(CallError) -> Payload? {
         if isBetweenMessages, let size = try size(of: bytes),
             let whole = bytes.readSlice(length: size)
@@ -37,7 +37,7 @@ struct PayloadReader {
         return nil
     }
 
-    /// Size of the message at the beginning, with its prefix; nil if the prefix is not complete.
+    /// Returns the size of the first message in `bytes`, including its prefix; nil if the prefix is not complete.
     private func size(of bytes: ByteBuffer) throws(CallError) -> Int? {
         let start = bytes.readerIndex
         guard let flag = bytes.getInteger(at: start, as: UInt8.self),

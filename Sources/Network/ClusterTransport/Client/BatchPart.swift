@@ -1,7 +1,7 @@
 internal import ClusterInterface
 internal import MetricsModel
 
-/// Some rows and metadata of a batch that is too large for one message.
+/// One part of a write batch that is too large for one message; it holds some of the batch's rows and metadata.
 struct BatchPart {
     private(set) var batch: WriteBatch
     private let firstRow: Int
@@ -15,8 +15,8 @@ struct BatchPart {
     /// - Precondition: The batch is consistent.
     static func halves(of whole: WriteBatch) -> (some Sequence<BatchPart>)? {
         let (rows, entries) = (whole.rowCount, whole.metadata.count)
-        // Round the row count up and the metadata count down, so that a batch with one row and one metadata entry is
-        // split too.
+        // The first half gets half of the rows rounded up, and half of the metadata entries rounded down. This way even
+        // a batch with one row and one metadata entry gives two non-empty halves.
         let (row, entry) = ((rows + 1) / 2, entries / 2)
         let halves = [(0..<row, 0..<entry), (row..<rows, entry..<entries)].lazy
             .map { BatchPart(of: whole, rows: $0, metadata: $1) }

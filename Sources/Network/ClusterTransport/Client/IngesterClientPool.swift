@@ -29,8 +29,8 @@ package final class IngesterClientPool: Sendable {
         var isStopped = false
     }
 
-    /// - Parameter positions: Receives the replication position of the database, such as its PostgreSQL timeline, that
-    ///   each response reports.
+    /// - Parameter positions: Receives the database's replication position, such as its PostgreSQL timeline. Ingesters
+    ///   report this position in each response.
     package init(
         settings: TransportSettings = .init(),
         positions: (any PositionExchange)? = nil,

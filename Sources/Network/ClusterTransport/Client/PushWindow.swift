@@ -4,7 +4,10 @@ internal import MetricsModel
 /// Tracks a client's writes, and decides when each is admitted, sent, completed or failed.
 ///
 /// Sequence numbers only grow, and every write has the same timeout, so that writes are sent and expire in the order of
-/// their numbers. Invariant: each waiter that was admitted is returned exactly once.
+/// their numbers.
+///
+/// A `Waiter` stands for the caller that waits for a write's result. Invariant: the waiter of each admitted write is
+/// returned exactly once, by the method that ends the write.
 struct PushWindow<Waiter> {
     /// The state of the stream.
     enum Link: Equatable {
@@ -58,10 +61,11 @@ struct PushWindow<Waiter> {
         return nextNumber
     }
 
-    /// Returns the error that a write of this size would be refused with now; nil if it can be admitted.
+    /// Returns the error with which a write of this size must be refused at the moment; nil if it can be admitted.
     ///
     /// Writes to an unresponsive server are refused, because each waiting write would hold the memory of its request.
-    /// It would also count against the distributor's limit on writes that continue after their request was answered.
+    /// Waiting writes would also use up the distributor's limit on background writes, which are writes that continue
+    /// after their request was answered.
     func refusal(
         ofSize size: Int,
         of tenant: TenantID,
@@ -97,8 +101,9 @@ struct PushWindow<Waiter> {
 
     /// Whether to refuse a tenant's write because the server is slow.
     ///
-    /// If the server still answers other writes, a tenant is refused only if one of its own writes has been pending for
-    /// `slowAfter` or longer. That tenant's writes may be the cause of the delay.
+    /// The server is slow if a write has been pending for `slowAfter` or longer. If the server still answers other
+    /// writes, only the tenants with such an overdue write are refused, because their writes may be the cause of the
+    /// delay.
     private func isSlow(for tenant: TenantID, at now: ContinuousClock.Instant) -> Bool {
         guard let deadline = nextDeadline else { return false }
         let oldDeadline = now - settings.slowAfter + settings.writeTimeout
@@ -181,7 +186,7 @@ struct PushWindow<Waiter> {
 
     /// The sequence number of the oldest pending write.
     ///
-    /// The search is short, because only a few earlier sequence numbers can be reserved but not yet admitted.
+    /// The search starts at `nextToExpire`, and skips the numbers of writes that have ended or have not been admitted.
     private var oldest: UInt64? {
         pending.isEmpty ? nil : (nextToExpire..<nextNumber).first { pending[$0] != nil }
     }

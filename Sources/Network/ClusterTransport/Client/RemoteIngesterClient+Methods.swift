@@ -14,7 +14,8 @@ extension RemoteIngesterClient {
         do {
             try await stream(request, take)
         } catch let error as CallError where error.code == .unimplemented {
-            // An ingester of an earlier version refuses the method before it sends any series, so falling back is safe.
+            // An ingester of an earlier version refuses the method before it sends any series, so the fallback cannot
+            // pass a series to `take` twice.
             try await streamList(request, take)
         }
     }

@@ -150,7 +150,7 @@ extension RemoteIngesterClient {
         let cause = error.message
         switch error.code {
         case .unimplemented where method == .streamSeries || method == .read: return error
-        // An ingester cancels a read only after its deadline, so both codes mean a timeout.
+        // An ingester cancels a read only when the read's deadline has passed, so `cancelled` means a timeout too.
         case .deadlineExceeded, .cancelled:
             return TransportError.timedOut(peer: address, after: settings.readTimeout)
         case .unavailable: return TransportError.unavailable(peer: address, cause: cause)

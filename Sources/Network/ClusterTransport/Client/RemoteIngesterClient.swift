@@ -193,8 +193,8 @@ package final class RemoteIngesterClient: IngesterClient {
 
     private func report(_ mismatch: String) {
         pushes.lose(cause: mismatch)
-        // The client keeps reconnecting in case the ingester is replaced, so the same mismatch recurs. Log it only
-        // once.
+        // The client keeps reconnecting, because the right ingester may later appear at this address. Until then every
+        // attempt finds the same mismatch, so log it only once.
         let isTold = toldMismatch.withLock { told in
             defer { told = true }
             return told

@@ -10,7 +10,7 @@ package final class RemoteQuerierClient: QuerierClient {
     private let client: CallClient
     private let settings: TransportSettings
 
-    /// - Parameter key: The secret of the querier at this address.
+    /// - Parameter key: The secret that the querier at this address requires from its callers.
     /// - Throws: ``TransportError/invalidAddress(_:)``, ``TransportError/unprotected(peer:)``.
     package init(address: String, key: String, settings: TransportSettings) throws(TransportError) {
         let peer = try PeerAddress(address)

@@ -26,8 +26,8 @@ extension SelectedExemplars: ListItem {
 
     /// Splits a series with many exemplars into several items with the same labels.
     ///
-    /// No two of these items fit into one piece of the response (a ``ListMessage``). So the receiver needs to rejoin
-    /// items only where one piece ends and the next begins.
+    /// Two consecutive items are together too large for one piece of the response (a ``ListMessage``). The receiver
+    /// therefore needs to rejoin items only where one piece ends and the next begins.
     func split(into size: Int) -> [SelectedExemplars] {
         var parts: [SelectedExemplars] = []
         var part = SelectedExemplars(labels: labels, exemplars: [])

@@ -101,7 +101,9 @@ extension [Exemplar] {
 }
 
 extension RPCReader {
-    /// Reads what ``Swift/Array/encoded`` has written; the caller has checked that `count` exemplars can fit.
+    /// Reads exemplars in the format of ``Swift/Array/encoded``.
+    ///
+    /// The caller has checked that the rest of the message is large enough for `count` exemplars.
     mutating func exemplars(_ count: Int, size: Int) throws(RPCMessageError) -> [Exemplar] {
         let bytes = try bytes(size)
         var exemplars: [Exemplar] = []

@@ -1,4 +1,4 @@
-/// A piece of a response that is a list; long responses have many pieces.
+/// One piece of a response that consists of a list; a long list is sent in many pieces.
 struct ListMessage<Item: ListItem>: WireMessage {
     static var kind: UInt8 { Item.listKind }
 
@@ -22,7 +22,7 @@ struct ListMessage<Item: ListItem>: WireMessage {
 
 /// An element of a ``ListMessage``.
 protocol ListItem: Sendable {
-    /// The kind of messages with these elements.
+    /// The message kind that identifies a ``ListMessage`` with elements of this type.
     static var listKind: UInt8 { get }
 
     /// Size of the smallest element in bytes.

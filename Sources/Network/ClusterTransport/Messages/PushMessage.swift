@@ -127,8 +127,8 @@ struct PushMessage: WireMessage {
             guard keySize == 0 else { throw .invalidField("keySize", found: UInt64(keySize)) }
             batch.keyEnds = [UInt32](repeating: 0, count: rowCount)
         }
-        // Each sample still needs its timestamp and an eight-byte value. Checking this first keeps the allocated memory
-        // in proportion to the message size.
+        // The rest of the message must hold a timestamp and an eight-byte value for each sample. Check this before
+        // allocating the columns, so that a small message cannot claim a huge sample count.
         try reader.check(sampleCount, itemsOfAtLeast: Int(width) + 8)
         batch.timestamps = try Self.timestamps(
             from: &reader,
@@ -197,7 +197,9 @@ private struct BatchLayout {
     var hasSampleEnds: Bool
     /// The number of bytes per timestamp: 0, 2, 4 or 8.
     var width: UInt8
-    /// The smallest timestamp, which is subtracted from all others, in milliseconds; 0 if the width is 8.
+    /// The smallest timestamp in milliseconds; all timestamps are written as their difference from it.
+    ///
+    /// It is 0 if ``width`` is 8.
     var base: Int64
 
     init(_ batch: WriteBatch) {

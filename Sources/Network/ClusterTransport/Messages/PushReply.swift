@@ -62,8 +62,8 @@ enum PushReply: WireMessage, Equatable {
             self = .failure(sequence: sequence, try RemoteFailure(from: &reader))
         case 2: self = .goodbye
         case 4... where reader.isNewer:
-            // This status comes from a newer version. Like every reply except `goodbye`, the reply has a sequence
-            // number. Treat it as a failure, so that the batch is sent again.
+            // An unknown status comes from a newer version. Every reply except `goodbye` has a sequence number, so the
+            // batch can still be identified. Treat the reply as a failure, so that the batch is sent again.
             let sequence = try reader.integer(UInt64.self)
             self = .failure(sequence: sequence, .other("a reply with the unknown status \(status)"))
         default: throw .invalidField("status", found: UInt64(status))

@@ -1,4 +1,4 @@
-/// A slice of the bytes that encode a part of a query, or that encode the result of such a part.
+/// A slice of an encoded query part or of its encoded result.
 struct QueryPartMessage: WireMessage, Equatable {
     static let kind: UInt8 = 17
 

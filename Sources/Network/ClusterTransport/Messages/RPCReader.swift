@@ -2,7 +2,8 @@ internal import MetricsModel
 
 /// Reads the fields of a message in order, and checks before each field that enough bytes are left.
 ///
-/// Unlike `ByteReader` it has no varints: fields have a fixed size, and whole columns are copied at once.
+/// Unlike `ByteReader`, this reader does not read varints: fields have a fixed size, and whole columns are copied at
+/// once.
 struct RPCReader {
     private let bytes: UnsafeRawBufferPointer
     /// Offset of the next field.
