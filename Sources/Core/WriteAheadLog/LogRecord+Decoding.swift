@@ -187,7 +187,8 @@ extension LoggedSamples {
     }
 }
 
-/// Series and time of a sample, each stored as the difference from the previous sample.
+/// The series reference and timestamp of the current sample, which a record stores as differences from the previous
+/// sample.
 private struct SamplePosition {
     private(set) var reference: UInt32 = 0
     private(set) var timestamp: Int64 = 0

@@ -55,7 +55,9 @@ public struct LoggedExemplar: Sendable, Equatable {
     }
 }
 
-/// The samples of one tenant from one batch, by columns, in the order in which they were stored.
+/// The samples of one tenant from one batch, in the order in which they were stored.
+///
+/// Plain floats are held in the parallel arrays ``references``, ``timestamps`` and ``values``.
 public struct LoggedSamples: Sendable, Equatable {
     public var tenant: TenantID
     /// The series that appear for the first time in this segment, in the order in which they were defined.
@@ -71,9 +73,9 @@ public struct LoggedSamples: Sendable, Equatable {
     /// Milliseconds since the Unix epoch.
     public var timestamps: [Int64]
     public var values: [Double]
-    /// The histograms and the floats with a start timestamp, in the order in which they were stored.
+    /// The histograms, and the floats that have a start timestamp, in the order in which they were stored.
     ///
-    /// They come after the plain floats.
+    /// In the record, these samples follow the plain floats, which have no start timestamp.
     public var others: [LoggedSample]
     /// The data that was removed from memory; a record with a removal has no series definitions and no samples.
     ///

@@ -4,13 +4,14 @@ public import MetricsModel
 ///
 /// One encoder can encode any number of batches, one after the other.
 ///
-/// Its buffers are used again: adding a sample does not allocate, and finishing a record allocates once.
+/// The encoder reuses its buffers: adding a sample does not allocate, and finishing a record allocates once.
 public struct LogRecordEncoder: Sendable {
     private var definitions: [UInt8] = []
     private var definitionCount: UInt64 = 0
     /// The key of the last definition.
     private var latestKey: [UInt8] = []
-    /// The total number of bytes that the keys of this record share with their preceding keys.
+    /// The total number of bytes that this record omits from its series keys, because each key shares them with the
+    /// previous key.
     private var sharedSize = 0
     private var sampleCount: UInt64 = 0
     private var references = StepBytes()

@@ -1,6 +1,6 @@
 package import MetricsModel
 
-/// Data that has left the memory of a tenant because it was deleted, or because memory was short.
+/// Data that was removed from a tenant's head, either by a deletion or to free memory.
 package struct LoggedRemoval: Sendable, Equatable {
     /// The exemplars of one series in a time range.
     package struct Exemplars: Sendable, Equatable {

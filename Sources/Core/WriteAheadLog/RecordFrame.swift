@@ -56,8 +56,8 @@ public struct RecordFrame: Sendable {
     ///
     /// Reads nothing beyond `bytes`.
     ///
-    /// - Parameter left: Number of bytes from the offset to the end of the segment, including those that are
-    ///   not available.
+    /// - Parameter left: The number of bytes from the offset to the end of the segment, which may lie beyond the end of
+    ///   `bytes`.
     func find(in bytes: UnsafeRawBufferPointer, at offset: Int, left: Int) -> Found {
         guard left >= Self.headerSize else { return .none(.truncated) }
         let available = bytes.count - offset

@@ -1,6 +1,8 @@
 internal import MetricsModel
 
-/// The first byte of a record: format version in the high four bits, type in the low four.
+/// The constants of the record format.
+///
+/// The first byte of a record has the format version in its high four bits, and the ``Kind`` in its low four bits.
 enum RecordLayout {
     static let version: UInt8 = 1
     /// The version of records with samples.

@@ -18,7 +18,7 @@ public enum SegmentReader {
         return walk.report
     }
 
-    /// Decodes a record that a ``SegmentWalk`` has found, and passes it on.
+    /// Decodes a record that a ``SegmentWalk`` has found, and passes the record to `visit`.
     ///
     /// - Parameters:
     ///   - range: The position of the record in the segment.

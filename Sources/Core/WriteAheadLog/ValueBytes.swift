@@ -2,11 +2,11 @@ internal import MetricsModel
 
 /// A column of floats, stored in pairs: one byte with the kinds of both values, then the bytes of each value.
 ///
-/// An integer is stored as its difference from the previous integer, which is small for the buckets of a histogram. Any
-/// other value is stored as its bit pattern without the low-order zero bytes.
+/// An integer is stored as its difference from the previous integer; for the buckets of a histogram, this difference is
+/// small. Any other value is stored as its bit pattern without the low-order zero bytes.
 ///
-/// The kind has four bits: 0 … 7 means a difference of that many bytes, and 8 … 15 means a bit pattern of `kind - 7`
-/// bytes.
+/// A kind is a four-bit number that says how a value is stored: 0 … 7 means a difference of that many bytes, and 8 … 15
+/// means a bit pattern of `kind - 7` bytes.
 struct ValueBytes {
     /// The buffer; only the first `size` bytes are valid.
     private var bytes: [UInt8] = []
@@ -18,7 +18,8 @@ struct ValueBytes {
 
     @inline(__always)
     mutating func add(_ values: some Collection<Double>) {
-        // Each value needs room for a kinds byte and eight value bytes, which are always written in full.
+        // Each value needs room for nine bytes: a kinds byte and eight value bytes. All eight are always written, even
+        // if fewer are kept.
         while bytes.count - size < 9 * values.count { makeRoom() }
         var (position, openKinds, previous) = (size, openKinds, previous)
         bytes.withUnsafeMutableBytes { bytes in
@@ -39,7 +40,8 @@ struct ValueBytes {
         (size, self.openKinds, self.previous) = (position, openKinds, previous)
     }
 
-    /// - Returns: The four-bit kind of the value, and a number whose lowest `count` bytes are stored.
+    /// - Returns: The four-bit `kind` of the value, and its encoded `content`, of which the lowest `count` bytes are
+    ///   stored.
     @inline(__always)
     private static func encode(
         _ value: Double,

@@ -5,7 +5,7 @@ internal import PromQL
 enum EventKind: String {
     case all
     case bad
-    /// Events that count as bad unless they are also counted as ``good``.
+    /// Events that count towards the total, and that are bad unless they are also counted as ``good``.
     ///
     /// The bad events are the tested events minus the good events. The two kinds are stored separately, because they
     /// may be scraped at different times.
@@ -131,7 +131,9 @@ struct EventCounts: Sendable {
         )
     }
 
-    /// The events after the start of a span and up to its end; a partly covered slot counts proportionally.
+    /// Returns the events of the budget with `labels` in `span`, whose start is excluded and whose end is included.
+    ///
+    /// If `span` covers only part of a slot, the events of that slot count in proportion.
     func events(of labels: Labels, in span: ClosedRange<Int64>) -> Events {
         guard let sums = budgets[labels]?.sums else { return Events() }
         func sum(upTo time: Int64) -> Events {
@@ -155,7 +157,8 @@ extension TrafficCounts {
         try add(values, to: flow)
     }
 
-    /// Adds samples that each hold the events of the ``Recording/interval`` before them.
+    /// Adds event counts from samples; the value of each sample is the number of events in the ``Recording/interval``
+    /// that ends at its timestamp.
     mutating func add(intervals: SampleColumns, as kind: EventKind, of budget: Labels) throws {
         let (slots, length) = (slots, Recording.interval)
         let sampled = Coverage(intervalEnds: kind.isInGap ? [] : intervals.timestamps)
@@ -163,8 +166,8 @@ extension TrafficCounts {
         try change(flow, .whole) { slots.spread(intervals, length: length, into: &$0) }
     }
 
-    /// Adds the warning that the indicator's bound lies inside `bucket`, so that the bucket's events may be good or
-    /// bad.
+    /// Adds a warning that the indicator's bound lies inside the histogram bucket `bucket`, whose events may therefore
+    /// be good or bad.
     ///
     /// Does nothing if the counts already have ten warnings.
     mutating func noteBound(_ bound: Double, in bucket: Bucket) {

@@ -25,7 +25,10 @@ extension Expression {
         contains { if case .subquery(let node) = $0 { node.step > node.range } else { false } }
     }
 
-    /// Whether the expression uses `absent` or `absent_over_time`, except on the right of an outer `and` or `unless`.
+    /// Whether the expression uses `absent` or `absent_over_time`.
+    ///
+    /// A use in the right operand of an outermost `and` or `unless` is ignored, because that operand only filters the
+    /// result.
     var countsAbsence: Bool {
         if case .binary(let filter) = bare, filter.isExclusion { return filter.left.countsAbsence }
         return calls([.absent, .absentOverTime])

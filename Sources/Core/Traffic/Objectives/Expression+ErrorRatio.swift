@@ -11,8 +11,9 @@ extension Expression {
     /// - Throws: ``TrafficError`` if it is not clear what an empty result means.
     func asErrorRatio() throws -> Expression {
         let matched = try DefaultLabelling.apply(to: try DivisionGuardRemoval().apply(to: self))
-        // Search for filters in a version of the query in which the `absent` operands of an `or` have no default value
-        // yet. Otherwise the search would mistake those defaults for defaults of the other operands.
+        // Search for filters, which can leave the ratio without a result. The search runs before the `absent` operands
+        // of an `or` get their default of 0. Otherwise it would assume that these defaults also cover the other
+        // operands of the `or`.
         if let filter = RatioFilterSearch().filters(in: try matched.completed(inUnions: false))
             .first
         {
@@ -25,7 +26,9 @@ extension Expression {
         return try Parser.parse(try matched.completed(inUnions: true).description, features: .all)
     }
 
-    /// - Parameter inUnions: Whether `absent` also gets a default of 0 if it is only one operand of an `or`.
+    /// Adds a default of 0 to an expression that has a result only while series are absent, such as `absent(up)`.
+    ///
+    /// - Parameter inUnions: Whether `absent` also gets the default if it is one of several operands of an `or`.
     private func completed(inUnions: Bool) throws -> Expression {
         if let outage = try bare.duringOutage() {
             return try bare.withZeros(labelledLike: [outage])
@@ -60,11 +63,11 @@ extension Expression {
         return try Parser.parse("((\(self))\(defaults))", features: .all)
     }
 
-    /// Returns an expression that always has a result, with the labels that this expression has during an outage.
+    /// Returns an expression that always has a result, with the labels that `self` has during an outage.
     ///
-    /// An outage is a time in which the series that `absent` tests are missing.
+    /// An outage is a time in which `absent` finds no series for its argument.
     ///
-    /// - Returns: nil if this expression can also have a result outside an outage.
+    /// - Returns: nil if `self` can also have a result outside an outage.
     private func duringOutage() throws -> Expression? {
         switch self {
         case .parenthesized(var node):

@@ -36,8 +36,9 @@ extension Expression {
         case .aggregation(let node) where node.operation == .sum: break
         case .call(let node) where node.function == .clampMin: break
         case .binary(var node) where node.operation == .or:
-            // Rewrite the left side only if the right side reads no other selectors. In `(total - old) or (total -
-            // new)`, the left side must stay empty when `old` is missing, so that the right side is used.
+            // Rewrite the left side only if it contains every selector of the right side. For example, in `(total -
+            // old) or (total - new)`, the left side must stay empty when `old` is missing, so that the right side is
+            // used.
             if Set(node.right.selectors).isSubset(of: node.left.selectors) {
                 node.left = node.left.withZeroTerms
             }
@@ -66,8 +67,9 @@ extension Expression {
 
     /// Whether this term of a sum or difference counts as 0 when it has no result.
     private func isZeroIfMissing(in operation: BinaryOperator) -> Bool {
-        // Look for negations and subtractions inside the term. With one of them, a sum such as `value + -threshold` or
-        // `value - threshold + margin` is really a difference.
+        // Any missing term of a sum counts as 0, but in a difference this holds only for counts. So look for negations
+        // and subtractions inside the term: they turn a sum such as `value + -threshold` or `value - threshold +
+        // margin` into a difference.
         let isNegated = contains {
             switch $0 {
             case .unary, .number: $0.description.hasPrefix("-")

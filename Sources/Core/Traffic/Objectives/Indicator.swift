@@ -89,7 +89,7 @@ package struct Indicator: Sendable {
         )
     }
 
-    /// Counts with one query for all events and one for the good or bad events.
+    /// Creates an indicator from one query for all events and one for the good or bad events.
     ///
     /// Both queries are results of ``query(_:by:over:features:)``.
     ///
@@ -222,7 +222,9 @@ package struct Indicator: Sendable {
         return try EventCounts(counts, in: storage.memory)
     }
 
-    /// Counts a short, recent range from the raw series, or from the recording if raw samples may have been removed.
+    /// Counts the events of a short, recent range from the raw series.
+    ///
+    /// If raw samples in the range may have been removed, the events are counted from the recording instead.
     ///
     /// - Parameter isSliding: Whether query intervals are aligned to the end of the range instead of the clock.
     func countRecent(

@@ -29,7 +29,8 @@ package struct MonthCalendar: Sendable {
         "\(month / 12)-\(month % 12 < 9 ? "0" : "")\(month % 12 + 1)"
     }
 
-    /// The month to which the events of a sample at `time` belong; a sample at midnight counts for the day before.
+    /// The month to which the events of a sample at `time` belong; a sample exactly at the start of a month belongs to
+    /// the previous month.
     func month(at time: Int64) -> Int64 {
         let date = CalendarDate(seconds: (time + Slots.day) / 1000)
         let latest = 12 * date.year + date.month - 1

@@ -2,8 +2,9 @@ internal import MetricsModel
 
 /// Cached counts of older events, which the evaluations of an objective reuse for up to an hour.
 ///
-/// The cache divides time into short slots only where a window can start during that hour. Its size therefore does not
-/// depend on the length of the objective's period.
+/// The start of each burn rate window, and of a rolling period, moves forward during that hour. The cache has short
+/// slots only for the times that these starts pass through, and one long slot for each gap in between. Its size
+/// therefore does not depend on the length of the objective's period.
 package final class ObjectivePast: Sendable, Equatable {
     /// The parameters that determine which counts are cached.
     struct Plan: Equatable {
@@ -32,8 +33,8 @@ package final class ObjectivePast: Sendable, Equatable {
     let plan: Plan
     /// Whether samples existed just after `plan.end` when the counts were cached.
     ///
-    /// If there were none and some appear later, a sender has caught up or old data was imported. The cached counts are
-    /// then outdated.
+    /// If samples appear there only later, a sender has caught up or old data was imported. Samples may then have
+    /// arrived for earlier times too, so the cached counts are discarded.
     let wasContinued: Bool
     let counts: EventCounts
 

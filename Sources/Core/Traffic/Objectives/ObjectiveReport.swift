@@ -57,8 +57,8 @@ package struct ObjectiveReport: Sendable {
             try storage.memory.charge(budgets.count * (4096 + 2 * objective.description.utf8.count))
             return budgets.map(head.appending)
         } catch {
-            // This call throws if the request has timed out, so that the whole request fails instead of returning an
-            // error row.
+            // Run an empty computation, which throws if the request has timed out. A timeout then fails the whole
+            // request instead of producing an error row.
             try await storage.compute { try $0() }
             return [head.appending(["error": "\(error)"])]
         }

@@ -53,8 +53,8 @@ package struct ObjectiveSample: Sendable {
             )
         }
         let doubts = recent.doubts.union(past.counts.doubts).sorted().map(\.string)
-        // Keep only five warnings, because a workload can have a warning for each caller, and the rule holds its
-        // warnings in memory.
+        // Keep only five warnings, because a workload can have a warning for each of its callers, and the objective's
+        // rule holds the warnings in memory.
         let warnings =
             [short.warning].compactMap(\.self) + doubts.prefix(5)
             + (doubts.count > 5 ? ["The report has more warnings."] : [])

@@ -1,7 +1,8 @@
 internal import MetricsModel
 internal import PromQL
 
-/// The elapsed part of the five-minute interval that is still incomplete at the end of a ``QueryIndicator`` count.
+/// The part of the last five-minute interval that has elapsed when a ``QueryIndicator`` count ends in the middle of
+/// that interval.
 struct OpenInterval {
     /// The times after the start of the interval, and up to the end of the count.
     let span: ClosedRange<Int64>
@@ -52,7 +53,7 @@ struct OpenInterval {
 }
 
 extension Expression {
-    /// The expression with `length` milliseconds in place of its outermost ranges of five minutes.
+    /// Returns the expression with its outermost five-minute ranges replaced by ranges of `length` milliseconds.
     fileprivate func withWindow(_ length: Int64) -> Expression {
         switch self {
         case .matrixSelector(var node) where node.range == Recording.interval:

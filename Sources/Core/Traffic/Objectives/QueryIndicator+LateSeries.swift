@@ -2,11 +2,12 @@ internal import MetricsModel
 internal import PromQL
 
 extension QueryIndicator {
-    /// Returns the times in `slots` in which a series that the queries read has stalled.
+    /// Returns the times in `slots` during which an input series of the queries has stalled.
     ///
     /// A series has stalled if it stops without a staleness marker while its target is still running. ``StalledSeries``
-    /// finds only counters that were still increasing. Because a query may count every sample as an event, each series
-    /// is treated as a counter that grows by one with each sample.
+    /// finds only counters that were still increasing. A query, however, may count every sample as an event, even if
+    /// the value stays the same. Each series is therefore passed to ``StalledSeries`` as a counter that grows by one
+    /// with each sample.
     func timesOfStalledSeries(
         in slots: Slots,
         _ storage: any TrafficStorage,

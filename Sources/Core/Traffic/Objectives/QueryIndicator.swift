@@ -50,8 +50,10 @@ struct QueryIndicator: Sendable {
 
     var queries: [Expression] { [total, part].compactMap(\.self) }
 
-    /// - Parameter recorded: The selector of the recorded counts, which prove that raw samples existed even after those
-    ///   samples have expired.
+    /// Counts the events in `slots` by evaluating the queries.
+    ///
+    /// - Parameter recorded: The selector of the recorded counts. These counts show whether raw samples existed before
+    ///   `slots`, even if the raw samples have expired.
     func count(
         in slots: Slots,
         from storage: any TrafficStorage,
@@ -211,11 +213,12 @@ struct QueryIndicator: Sendable {
 
     /// Returns a result for each interval that overlaps the slots, with the end of the interval as its time.
     ///
-    /// If the slots end inside an interval, the query for that last interval is evaluated at the end of the slots. Its
-    /// results are appended as separate series, and count in proportion to the elapsed part of the interval.
+    /// If the slots end inside an interval, the query for that last interval is evaluated at the end of the slots. The
+    /// results for the last interval are appended as separate series, and count in proportion to the elapsed part of
+    /// the interval.
     ///
     /// - Parameter open: The exact results for the elapsed part of the last interval, if they are known. This function
-    ///   scales them up to a whole interval.
+    ///   scales them up to a whole interval, so that the proportional counting gives the exact results again.
     private func evaluate(
         _ query: Expression,
         in slots: Slots,

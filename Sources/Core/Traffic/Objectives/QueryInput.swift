@@ -12,7 +12,7 @@ struct QueryInput: Sendable, Hashable {
     private(set) var offset: Int64 = 0
     /// How many milliseconds before the evaluation time the selector's range begins.
     private(set) var reach: Int64 = 0
-    /// Whether the selector is on the right of `and` or `unless`, and so only decides when the other selectors count.
+    /// Whether the selector is on the right of `and` or `unless`, where it only filters the results of the left side.
     private(set) var isFilter = false
 
     private static let maximumReach = 32 * Slots.day

@@ -8,7 +8,8 @@ internal import PromQL
 struct RatioFilterSearch {
     /// Whether the current subexpression returns ratios, rather than amounts from which a ratio is computed.
     private var isShare = true
-    /// Whether the series of the current subexpression are summed or counted, so that their absence should mean 0.
+    /// Whether an enclosing operation sums or counts the series of the current subexpression, so that an empty result
+    /// should mean 0.
     private var isSummed = false
     /// Whether an enclosing aggregation removes the labels of the current subexpression before vector matching.
     private var ignoresLabels = false
@@ -58,7 +59,9 @@ struct RatioFilterSearch {
             return isSummed && selectsSeries && !commonConditions.contains(node.condition)
         }
         guard node.isFilter else { return false }
-        // The comparisons listed here keep every valid ratio. Queries use them only to drop NaN or infinite results.
+        // The comparisons listed here keep every valid ratio, and are meant to drop only NaN or infinite results. The
+        // first two cases still report a comparison that filters the amounts in a dividend but not those in the
+        // divisor.
         switch node.condition {
         case ">= 0", "> -1": return isSummed && !commonConditions.contains(node.condition)
         case "<= 1": return !isShare && !commonConditions.contains(node.condition)

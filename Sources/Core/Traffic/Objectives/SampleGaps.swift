@@ -3,9 +3,9 @@ internal import PromQL
 
 /// Collects the results that queries return for intervals without samples.
 ///
-/// These results come from `absent` or from a default value. An interval without samples is counted only if it has bad
-/// events. Outages therefore count, but other intervals without samples add no good events, which would lower the error
-/// ratio. The time before the first sample is not an outage.
+/// These results come from `absent` or from a default value. An interval without samples is counted only if its results
+/// include bad events; it is then an outage. Other intervals without samples are ignored, because their good events
+/// would lower the error ratio. The time before the first sample is not an outage.
 struct SampleGaps {
     /// The ends of the intervals in which any selector has samples.
     private let sampled: Set<Int64>
@@ -18,7 +18,7 @@ struct SampleGaps {
     static let warning: ByteString =
         "The queries count times without samples as bad. These include times whose samples were deleted or have not arrived yet."
 
-    /// - Parameter hasBegun: Whether the selectors had samples before all of the intervals.
+    /// - Parameter hasBegun: Whether the selectors already had samples before the first interval.
     init(sampled: Set<Int64>, hasBegun: Bool, in memory: MemoryAccount) {
         (self.sampled, self.memory) = (sampled, memory)
         start = hasBegun ? .min : sampled.min() ?? .max

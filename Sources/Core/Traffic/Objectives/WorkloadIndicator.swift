@@ -81,8 +81,8 @@ struct WorkloadIndicator: Sendable {
         let own =
             literal(party.name + (party.namespace.isEmpty ? "" : "." + party.namespace))
             + #"(\..*)?"#
-        // If no host name contains a dot, the label `destination_service` with the full name was dropped. Match the
-        // label with the short name in that case.
+        // If no host name contains a dot, the names are short names, which means that the series lack the label
+        // `destination_service`. Match `destination_service_name` in that case.
         let label =
             hosts.contains { !$0.isEmpty } && !hosts.contains { $0.contains(".") }
             ? "destination_service_name" : "destination_service"

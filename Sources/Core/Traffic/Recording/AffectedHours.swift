@@ -2,12 +2,12 @@ internal import MetricsModel
 
 /// The recorded hours that a ``RecordingRound`` has to count again because earlier samples have changed.
 ///
-/// The events of a gap in a series are recorded in the hour of the first sample after the gap, so new samples within
-/// the gap affect that later hour.
+/// If a series has a gap, the events during the gap are recorded in the hour of the first sample after the gap. New
+/// samples within the gap therefore change the counts of that later hour.
 ///
 /// A round handles these later hours first, and only then the hours whose own samples have changed. The hours with
 /// changed samples thus stay marked as unchecked until all work is done. If the process restarts in between, the next
-/// round finds them again.
+/// round still finds the unchecked hours, and derives the later hours from them again.
 struct AffectedHours: Sendable {
     /// The hours whose recorded counts must be corrected, because samples were added before them.
     var toCorrect: ClosedRange<Int64> = 0...0
@@ -52,9 +52,10 @@ struct AffectedHours: Sendable {
         return hours != nil
     }
 
-    /// Returns the part of `open` from its first recorded hour until all series of `span` have reappeared.
+    /// Returns the part of `open` that runs from its first recorded hour until all series with samples in `span` have
+    /// reappeared.
     ///
-    /// A series of `span` is a series with samples in that span. It reappears with its first sample after `start`.
+    /// A series reappears with its first sample after `start`.
     private static func untilReturns(
         of span: ClosedRange<Int64>,
         after start: Int64,

@@ -40,7 +40,8 @@ package enum MeshAlerts {
         """
 
     private static let workload = "namespace, workload"
-    /// The query for the p99 duration; the alert falls back to the mean if there are no buckets.
+    /// The query for the p99 request duration; if there are no histogram buckets, the alert on slow requests uses the
+    /// mean instead.
     private static let p99 =
         #"histogram_quantile(0.99, sum by (le, \#(workload)) (rate(engram:request_seconds_bucket{workload!=""}[5m])))"#
     private static let name = "{{ $labels.namespace }}/{{ $labels.workload }}"

@@ -13,11 +13,10 @@ package struct Recording: Sendable {
     var hasBuckets = false
     /// How far back the first ``RecordingRound`` records, in milliseconds.
     var reach = Int64.max
-    /// The length of time before each hour whose samples are also needed to count that hour.
+    /// How far back before each hour samples are needed to count that hour, in milliseconds.
     ///
-    /// A query with `offset` needs such a lookback, for example. The value is in milliseconds, and is a whole number of
-    /// hours. The samples in the lookback are treated as samples of the hour, so the hour is recorded even if it has no
-    /// samples of its own.
+    /// A query with `offset` needs such a lookback, for example. The value is a whole number of hours. The samples in
+    /// the lookback are treated as samples of the hour, so the hour is recorded even if it has no samples of its own.
     var lookback: Int64 = 0
     /// Counts the events from the raw series of ``sources``, without using any recording.
     let countSent: @Sendable (Slots, any TrafficStorage) async throws -> TrafficCounts
@@ -33,7 +32,8 @@ package struct Recording: Sendable {
     static let roundsName = prefix + "rounds"
     /// The values of this metric are the versions of the days that the recorder has checked; see ``UncheckedDays``.
     static let daysName = prefix + "days"
-    /// The metric that marks the end of each hour whose counts may be wrong, and its label that holds the reason.
+    /// The name of the metric that has a sample at the end of each hour whose counts may be wrong, and the name of the
+    /// label that holds the reason.
     static let doubts = (name: prefix + "doubts", label: "text")
     static let idLabel = "engram_recording"
     /// The label that holds the pass number; each write of an hour's counts is a separate pass.

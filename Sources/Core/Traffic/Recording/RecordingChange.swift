@@ -2,8 +2,8 @@ internal import MetricsModel
 
 /// The difference between a recording and a new count of its sources.
 ///
-/// In a protected hour (see ``SourceHour/isProtected``), only new subjects are added. A subject is a workload in a
-/// cluster, a host, or a budget.
+/// In a protected hour (see ``SourceHour/isProtected``), the change only adds counts for subjects that the recording
+/// lacks in that hour. A subject is a workload in a cluster, a host, or an error budget.
 struct RecordingChange {
     let known: TrafficCounts
     let counts: TrafficCounts
@@ -54,7 +54,9 @@ struct RecordingChange {
         }
     }
 
-    /// The samples that have to be added to the recording of a flow.
+    /// Returns the samples to write so that the recorded counts of `flow` in `hours` match its new counts.
+    ///
+    /// Each sample holds the difference between the new and the recorded count of one interval.
     func samples(
         of flow: FlowCounts,
         in hours: [SourceHour],

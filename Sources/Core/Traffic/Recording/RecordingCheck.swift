@@ -9,7 +9,7 @@ struct RecordingCheck {
     ///
     /// If there are more unchecked days, the check assumes that their samples have changed.
     private static let maximumDays = 10
-    /// The number of compared samples after which the check skips the remaining days and assumes that they have
+    /// The maximum number of samples to compare; once it is reached, the check assumes that the remaining days have
     /// changed.
     ///
     /// The first two days are always compared.

@@ -4,7 +4,7 @@ internal import MetricsModel
 ///
 /// Times are milliseconds since the Unix epoch.
 package struct RecordingQueue: Sendable {
-    /// The values that trigger rounds: a recording begins a new round whenever one of them changes.
+    /// The values that trigger rounds: each recording begins a new round whenever one of these values changes.
     private struct Cause: Equatable {
         var dueHour: Int64 = 0
         /// When the last block that starts before ``RecordingQueue/oldTime(at:)`` was stored.

@@ -6,9 +6,9 @@ struct RecordingReader: Sendable {
     let recording: Recording
     let storage: any TrafficStorage
 
-    /// The length in milliseconds of the newest part of a recording, in which readers prefer the raw series.
+    /// The length in milliseconds of the newest part of a recording; for that part, readers prefer the raw series.
     ///
-    /// The reason is that late samples are common in this part, and are recorded only after they have been flushed.
+    /// Late samples are common in that part, and the recording includes them only after they have been flushed.
     private static let provisionalTime = 26 * Slots.hour
     /// The maximum number of recorded warnings that one read returns.
     private static let maximumDoubts = 20
@@ -76,7 +76,8 @@ struct RecordingReader: Sendable {
         return removals
     }
 
-    /// The earliest time at which a recorded sample would be neither refused on writing nor removed by retention.
+    /// The earliest timestamp that a recorded sample can have without being refused by distributors or removed by
+    /// retention.
     ///
     /// The result is rounded up to a multiple of `step`. If the exact time is before `span`, any earlier time may be
     /// returned instead.
@@ -124,8 +125,8 @@ struct RecordingReader: Sendable {
 
     /// Whether the raw series still have all their samples in the hour that ends at `end`.
     ///
-    /// They do if their samples begin before that hour, or at the same time as the recording. Otherwise retention has
-    /// removed their earlier samples.
+    /// This is true if the raw samples begin before that hour, or at the same time as the recorded counts. If the
+    /// recorded counts begin earlier, retention has removed the first raw samples.
     private func isSentInFull(hourUntil end: Int64) async throws -> Bool {
         let (start, sources) = (end - 2 * Slots.hour, recording.sources)
         guard try await storage.hasSamples(sources, in: start...end) else { return false }
@@ -140,7 +141,7 @@ struct RecordingReader: Sendable {
         )
     }
 
-    /// For each timestamp in a span, the highest value among the series of one of the recording's metrics.
+    /// Returns, for each timestamp in `span`, the highest value among the recording's series of `metric`.
     ///
     /// The span excludes its start and includes its end.
     func samples(

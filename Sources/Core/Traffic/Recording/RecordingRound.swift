@@ -114,7 +114,7 @@ package struct RecordingRound: Sendable {
 
     /// Looks for later hours that the changes in `span` affect, and returns whether there are any.
     ///
-    /// They are stored in `affected`, and have to be counted before the changed hours of `span`.
+    /// The hours that are found are stored in `affected`, and have to be counted before the changed hours of `span`.
     private mutating func findAffectedHours(
         after hours: [SourceHour],
         of span: ClosedRange<Int64>,
@@ -135,9 +135,10 @@ package struct RecordingRound: Sendable {
         return try await affected.findComparisons(after: span, from: start, within: bounds, reader)
     }
 
-    /// Looks for recorded hours that a changed day before `bounds` affects, and returns whether there are any.
+    /// Looks for recorded hours that are affected by `day`, a changed day before `bounds`, and returns whether there
+    /// are any.
     ///
-    /// They are stored in `affected`, and have to be counted again.
+    /// The hours that are found are stored in `affected`, and have to be counted again.
     private mutating func findAffectedHours(
         afterEarlier day: ClosedRange<Int64>,
         _ reader: RecordingReader

@@ -28,7 +28,8 @@ package struct Removals: Sendable {
 
     /// Whether the removals can affect the counts of `span`.
     ///
-    /// They can if `span` may lack samples, or if its first samples may include the events of removed samples.
+    /// The counts are affected if samples may have been removed within `span`, or shortly before it. In the second
+    /// case, the first samples in `span` may include the events of the removed samples.
     ///
     /// - Parameter hasAllSeries: Whether all series of the span are known to be present. If so, retention affects the
     ///   span only if a cutoff is near it.

@@ -26,7 +26,8 @@ struct SourceHour: Sendable {
 
     var hasGrown: Bool { sampleCount > mark }
 
-    /// Whether samples may have been imported into this hour without being counted, because the hour is protected.
+    /// Whether this hour is protected and may contain imported samples, which the protection keeps out of the recorded
+    /// counts.
     var mayHideImport: Bool { isProtected && (hasGrown || !isAtCutoff) }
 
     /// The value to write as the hour's new ``mark``.

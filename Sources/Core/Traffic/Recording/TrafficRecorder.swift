@@ -25,15 +25,15 @@ package struct TrafficRecorder: Sendable {
         guard let start = candidates.first?.span.lowerBound, let end = candidates.last?.end else {
             return nil
         }
-        // Choose the pass number before counting. If two processes find the same difference, they then write it to the
-        // same series, so it is not counted twice.
+        // Choose the pass number before counting. Two processes that find the same difference then have the same pass
+        // number. They write the difference to the same series, so it is not counted twice.
         let pass = try await freePass(after: start)
         let slots = Slots(start...end, length: Recording.interval)
         let counts = try await recording.countSent(slots, reader.storage)
         let known = try await reader.count(slots, reader.storage.memory.part())
         let change = RecordingChange(from: known, to: counts)
-        // Compare the event counts too. An import normally shows as a higher number of samples, but not if more samples
-        // have expired than the import has added.
+        // Compare the event counts too. An import normally raises the number of samples in an hour, but this check
+        // misses the import if more samples have expired than the import has added.
         let candidates = candidates.map { hour in
             var hour = hour
             if hour.mayHideImport,
@@ -147,7 +147,8 @@ package struct TrafficRecorder: Sendable {
         return (1...).first { !numbers.contains($0) } ?? 1
     }
 
-    /// A series with a sample at the end of each hour; none if there are no hours.
+    /// Returns one series of `metric` with a sample at the end of each of `hours`; the result is empty if `hours` is
+    /// empty.
     private func series(
         _ metric: String,
         _ own: Labels = .empty,

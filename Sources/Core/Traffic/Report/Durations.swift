@@ -15,7 +15,9 @@ struct Durations {
         buckets.lazy.filter { $0.bucket.lower >= seconds }.map(\.count).sum
     }
 
-    /// Interpolates as `histogram_quantile` does; in the `+Inf` bucket, returns its lower bound and sets `isBeyond`.
+    /// Returns the quantile `share` of the durations, interpolated as in `histogram_quantile`; nil without requests.
+    ///
+    /// If the quantile lies in the `+Inf` bucket, the result is the lower bound of that bucket, and `isBeyond` is true.
     func quantile(_ share: Double) -> (seconds: Double, isBeyond: Bool)? {
         guard count > 0 else { return nil }
         // Some senders write the largest finite float instead of `+Inf`.

@@ -29,9 +29,10 @@ struct Incident: Sendable {
     let count: Double
     let share: Double
     var response: (code: ResponseCode, isOnly: Bool)?
-    /// For slow requests, the ``Tally/duration(in:)`` during the incident and the usual duration.
+    /// For an incident of slow requests, the p99 duration during the incident and the usual p99, both in seconds.
     ///
-    /// `usual` is nil if the usual duration is slow too.
+    /// The mean replaces the p99 if there are no histogram buckets; see ``Tally/duration(in:)``. `usual` is nil if the
+    /// usual duration is slow too.
     var seconds: (during: Double, usual: Double?)?
 
     /// Whether the p99 lies above the last finite bucket, so that `seconds.during` is only a lower bound.

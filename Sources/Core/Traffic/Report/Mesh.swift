@@ -91,10 +91,9 @@ struct Mesh: Sendable {
         for (measure, counts) in counts { try add(counts.flows, of: measure, check: check) }
     }
 
-    /// Returns the node of a party.
+    /// Returns the node of a party, or an empty node if there is none.
     ///
-    /// If the party has no node, it is looked up again without its cluster, provided that no other cluster has a party
-    /// of the same name.
+    /// The party's cluster is ignored unless parties with this name exist in several clusters.
     subscript(party: Party) -> Node { nodes[party] ?? nodes[resolved(party)] ?? Node(party: party) }
 
     mutating func add(_ flows: [FlowCounts], of measure: Measure, check: () throws -> Void) throws {
@@ -125,10 +124,11 @@ struct Mesh: Sendable {
         return CountedFlow(flow, measure, counts, from: from, to: resolved(Party(calleeOf: flow)))
     }
 
-    /// Returns the other flows to the same destination, for a party that is a host or a workload in an unknown cluster.
+    /// Returns the other flows to the same destination as `party`, if `party` is a host or a workload in an unknown
+    /// cluster.
     ///
-    /// Such a party has only failed requests, because only those lack their destination workload or cluster. The
-    /// returned flows go to the same host or workload, but name both the workload and its cluster. Without them, the
+    /// Such a party has only failed requests, because successful requests always name their destination workload and
+    /// cluster. The returned flows hold the remaining requests to the same host or workload. Without these flows, the
     /// party would show as 100 % failed.
     func peers(of party: Party) -> [CountedFlow] {
         if party.kind == .service { return served[ByteString(party.name)] ?? [] }
@@ -164,9 +164,9 @@ struct Mesh: Sendable {
 
     /// Whether a node is a waypoint proxy without failures.
     ///
-    /// A node is taken to be one if both of these conditions hold:
-    /// - It has neither requests nor failed connections.
-    /// - A waypoint has reported a flow from one of the node's callers to one of its callees.
+    /// Both of these conditions must hold:
+    /// - The node has neither requests nor failed connections.
+    /// - A waypoint has reported a flow from one of the node's callers to one of the node's callees.
     func isWaypoint(_ node: Node) -> Bool {
         let all = node.incoming + node.outgoing
         guard all.total(of: .requests) + all.failures == 0 else { return false }

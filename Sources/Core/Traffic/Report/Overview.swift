@@ -100,7 +100,8 @@ struct Overview {
         )
     }
 
-    /// For each pair of caller and callee, their indexes among the rows, and their traffic.
+    /// Returns one JSON entry for each pair of caller and callee, with the indexes of the two in `rows` and the traffic
+    /// between them.
     private func edges() throws -> [JSON] {
         let indexes = Dictionary(zip(rows.map(\.party), rows.indices)) { first, _ in first }
         return try rows.compactMap(\.party).flatMap { caller in

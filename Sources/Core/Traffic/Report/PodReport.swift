@@ -74,8 +74,8 @@ struct PodReport {
             - seen.indices.filter { own.coverage.length(within: timeline.slots[$0]) > 0 }.map {
                 seen[$0]
             }.sum
-        // Tolerate the failures of one scrape interval at each end of the range, because callers and pods are scraped
-        // at different times.
+        // Callers and pods are scraped at different times, so their counts can differ at both ends of the range.
+        // Tolerate a difference as large as the failures of one scrape interval at each end.
         let range = timeline.slots.range
         let reach = max(1, min(timeline.interval, range.length))
         let unsettled = [

@@ -2,7 +2,8 @@ internal import Glibc
 internal import JSONCoding
 internal import MetricsModel
 
-/// Structured text in which the web UI turns parties into links and shows times in its own time zone.
+/// A sentence that keeps its parties and times as separate parts, so that the web UI can show parties as links and
+/// times in the UI's time zone.
 struct Sentence: ExpressibleByStringInterpolation, StringInterpolationProtocol, JSONConvertible {
     private var parts: [JSON] = []
 

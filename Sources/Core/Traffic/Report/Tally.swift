@@ -1,7 +1,7 @@
 /// The sums of a set of flows over time.
 ///
-/// `events` counts the requests plus the failed connections. If there are no requests, it counts all connections
-/// instead.
+/// `events` is the total against which failures are measured: the requests plus the failed connections. If there are no
+/// requests, `events` counts all connections instead.
 struct Tally {
     let flows: [CountedFlow]
     let timeline: Timeline

@@ -20,7 +20,8 @@ struct Timeline: Sendable {
 
     init(_ slots: Slots, sampled: Coverage, interval: Int64) {
         let (range, slot) = (slots.range, Self.slotLength(of: slots.range))
-        // A measured scrape interval can be slightly longer than the configured one, so use 95 % of it.
+        // A cell must span at least one scrape interval. Use 95 % of the measured interval, which can be slightly
+        // longer than the configured one.
         let wanted = max(range.length / Self.maximumCells, interval * 95 / 100, 1)
         let length = (wanted + slot - 1).roundedDown(to: slot)
         (self.slots, self.interval) = (slots, interval)

@@ -14,15 +14,17 @@ struct TraceLeads {
     /// The pattern for a workload's service name in traces, from the setting `ui.traceService`.
     let pattern: String
 
-    /// - Parameter kinds: All metric kinds of the tenant, to search for exemplars. Istio's proxies send no exemplars,
-    ///   but span metrics may.
+    /// Returns the service names and the exemplars as JSON.
+    ///
+    /// - Parameter kinds: All metric kinds of the tenant. They are searched for exemplars too, because Istio's proxies
+    ///   send no exemplars, but span metrics may.
     func json(
         among kinds: [MetricKind],
         in cells: Slots,
         from storage: any TrafficStorage
     ) async throws -> JSON {
-        // Find the incoming flow with the most failures, or else with the most requests. The service name of its caller
-        // is needed, because only a caller's spans show the requests to a host and the requests that never arrived.
+        // Find the incoming flow with the most failures, or else with the most requests, to get the service name of its
+        // caller. Requests to a host, and requests that never arrived, appear only in the spans of the caller.
         let main = node.incoming.filter { $0.measure == .requests }.max {
             ($0.isFailure ? $0.total : 0, $0.total) < ($1.isFailure ? $1.total : 0, $1.total)
         }

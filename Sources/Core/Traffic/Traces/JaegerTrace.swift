@@ -80,7 +80,8 @@ struct JaegerTrace {
 
     /// Finds the span that caused an error by following the failed calls down from `top`.
     ///
-    /// At each level it takes the call that ended last, because earlier ones may have been retried.
+    /// At each level, the search takes the failed call that ended last, because the earlier calls may have been
+    /// retried.
     private func origin(ofErrorIn top: Int) -> Int {
         var (current, seen) = (top, Set([top]))
         while true {

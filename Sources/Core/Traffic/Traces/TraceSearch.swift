@@ -44,8 +44,11 @@ package struct TraceSearch: Sendable {
         (self.service, self.range, self.wantsFailures) = (service, range, wantsFailures)
     }
 
-    /// - Parameter ask: Sends the parameters to `/api/traces`, and passes the answer to ``summaries(in:check:)``.
-    /// - Returns: The traces, and whether there may be slower ones.
+    /// Runs the search.
+    ///
+    /// - Parameter ask: A closure that sends the given query parameters to `/api/traces`, and parses the response with
+    ///   ``summaries(in:check:)``.
+    /// - Returns: The traces that were found, and whether Jaeger may have slower traces that the search did not reach.
     package func run(
         _ ask: ([(String, String)]) async throws -> [TraceSummary]
     ) async throws -> (traces: [TraceSummary], isPartial: Bool) {

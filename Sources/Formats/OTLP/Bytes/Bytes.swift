@@ -37,7 +37,7 @@ extension Bytes {
     @inline(__always)
     func equals(_ literal: StaticString) -> Bool { equals(Bytes(literal)) }
 
-    /// Compares two texts like `memcmp`; in most cases their first bytes differ, and nothing more has to be compared.
+    /// Compares two texts like `memcmp`, with a fast path for the common case that their first bytes differ.
     @inline(__always)
     func order(to other: Bytes) -> Int {
         if !isEmpty, !other.isEmpty, self[0] != other[0] { return Int(self[0]) - Int(other[0]) }

@@ -103,7 +103,8 @@ struct JSONScanner: ~Copyable {
             value = 0x10000 + (value - 0xd800) << 10 + (low - 0xdc00)
             position += 6
         }
-        // JavaScript sends a lone surrogate if a string was truncated inside a surrogate pair.
+        // Replace a lone surrogate with U+FFFD. JavaScript sends lone surrogates if a string was truncated inside a
+        // surrogate pair.
         UTF8.encode(Unicode.Scalar(value) ?? "\u{fffd}") { unescaped.append($0) }
     }
 

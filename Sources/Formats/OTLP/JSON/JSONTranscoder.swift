@@ -159,7 +159,10 @@ struct JSONTranscoder: ~Copyable {
         return true
     }
 
-    /// Reads the next value as the protobuf bits of a numeric kind; nil if it is not such a number or is out of range.
+    /// Reads the next JSON value, and returns the integer or bit pattern that protobuf stores for it in a field of
+    /// `kind`.
+    ///
+    /// - Returns: nil if the value is not valid for `kind`, or is out of range.
     private mutating func bits(of kind: JSONSchema.Kind) throws(Failure) -> UInt64? {
         if case .bool = kind {
             return scanner.take(word: "true") ? 1 : scanner.take(word: "false") ? 0 : nil

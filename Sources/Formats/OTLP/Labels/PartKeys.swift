@@ -1,8 +1,9 @@
 internal import MetricsModel
 
-/// Makes the series keys of the buckets or quantiles, the sum and the count of a histogram or summary data point.
+/// Makes the series keys for the parts of a histogram or summary data point: its buckets or quantiles, its sum and its
+/// count.
 ///
-/// They are derived from the series key of the data point.
+/// Each key is derived from the series key of the data point.
 struct PartKeys: ~Copyable {
     /// The maximum number of bounds whose texts are remembered.
     private static let maximumKnownBounds = 4096

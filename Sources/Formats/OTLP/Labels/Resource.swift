@@ -125,7 +125,7 @@ struct Resource: ~Copyable {
     /// Begins a `ScopeMetrics` message whose scope is not turned into labels.
     mutating func skipScope(_ message: Message) { (unlabelledScope, knownSender) = (message, nil) }
 
-    /// Returns a hash of the scope and all resource attributes, which identifies the sender.
+    /// Returns a hash of the scope and all resource attributes; this hash identifies the sender.
     ///
     /// The order of the attributes does not affect the hash. The scope is included only if it has a name and is not
     /// turned into labels. If the scope is not included, and the resource has only the attributes that make up `job`
@@ -138,7 +138,8 @@ struct Resource: ~Copyable {
             knownHash = hasOthers ? Self.hash(of: attributes.items) : 0
         }
         var hash = knownHash ?? 0
-        // Clear the scope before reading it, so that a refused scope is not read again for each metric.
+        // Clear `unlabelledScope` before reading the scope. If reading fails, the scope is then not read again for each
+        // of its metrics.
         if let message = exchange(&unlabelledScope, with: nil) {
             let (name, version, _) = try scope(of: message, budget: &budget)
             let seed = Self.hash(of: scopeAttributes.items)

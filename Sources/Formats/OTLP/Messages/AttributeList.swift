@@ -106,7 +106,8 @@ struct AttributeList: ~Copyable {
         }
     }
 
-    /// Whether the character is a Unicode line or paragraph separator, which Go escapes although JSON allows it.
+    /// Whether the character is a Unicode line or paragraph separator; Go's JSON encoder escapes these characters,
+    /// although JSON does not require it.
     private static func endsLine(_ scalar: Unicode.Scalar) -> Bool {
         scalar == "\u{2028}" || scalar == "\u{2029}"
     }
