@@ -11,7 +11,8 @@ package import Telemetry
 /// An ingester of a cluster, with its ring membership.
 package struct RingIngester: Sendable {
     package let watch: RingWatch
-    /// Refuses calls that are meant for another ingester, and reads of a time range whose samples the log has lost.
+    /// Refuses two kinds of calls: calls meant for another ingester, and reads of a time range whose samples the log
+    /// has lost.
     package let gaps: LogGapWatch
     package let control: MemberControl
     /// The services that have to stop after the servers.

@@ -93,9 +93,9 @@ package struct RoleBuilder: Sendable {
         following directory: (any IngesterDirectory)? = nil
     ) -> LossWatch {
         let interval = settings.membership.pollInterval
-        // The cached list of losses must expire within the propagation delay. After recording a loss, ingesters,
-        // `engram blocks drop` and recoveries wait for that delay before they give up the affected samples. Every query
-        // then warns of the loss.
+        // The cached list of losses must expire within the propagation delay. Ingesters, `engram blocks drop` and
+        // recoveries first record a loss, then wait for that delay, and only then give up the affected samples. By that
+        // time every cached list has expired, so every query warns of the loss.
         let copy = LossCopy(
             store: store,
             maximumAge: (settings.membership.propagationDelay * 0.75).milliseconds,

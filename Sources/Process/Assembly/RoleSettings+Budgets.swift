@@ -27,8 +27,9 @@ extension RoleSettings {
         let isShared = roles == .all
         ingestion.maximumMemory = isShared ? max(usable / 3, usable / 2 - 128 << 20) : usable / 2
         ingestion.maximumBlockMemory = usable / (isShared ? 12 : 8)
-        // Building a block needs about four times the memory of its largest series. The limit is lower in a process
-        // with all roles, because it may flush and merge at the same time.
+        // Building a block takes about four times as much memory as the block's largest series. The limit on the size
+        // of a series is lower in a process with all roles, because such a process may flush and merge at the same
+        // time.
         let seriesSize = usable / (isShared ? 48 : 16)
         ingestion.maximumSeriesSize = seriesSize
         lower(\.ingestion.pieceSize, to: callBufferSize)
@@ -87,7 +88,8 @@ extension RoleSettings {
 
     /// The size in bytes of each buffer of a read RPC.
     ///
-    /// These buffers are not charged to the memory ledger. Twenty concurrent queries may use 200 buffers.
+    /// The size is kept small, because these buffers are not charged to the memory ledger, and twenty concurrent
+    /// queries may use 200 of them.
     package var callBufferSize: Int { max(resources.memory / 2048, 128 << 10) }
 
     private mutating func lower(_ budget: WritableKeyPath<Self, Int>, to most: Int) {

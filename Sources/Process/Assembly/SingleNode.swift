@@ -28,7 +28,7 @@ package struct SingleNode: Sendable {
 
     /// Opens the log, and locks the data directory for this process.
     ///
-    /// - Parameter store: The store of the builder, which also records how far the log has got.
+    /// - Parameter store: The same store that `builder` has; the progress of the write-ahead log is recorded in it.
     package init(
         _ builder: RoleBuilder,
         store: any SQLStore & RoleStore,

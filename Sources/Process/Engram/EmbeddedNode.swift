@@ -8,7 +8,7 @@ internal import ServiceLifecycle
 internal import StorageSchema
 internal import Telemetry
 
-/// The roles of a single `engram` on an SQLite file, with their background work in a task of its own.
+/// The roles of a single-process server on an SQLite file, whose background services run in a separate task.
 struct EmbeddedNode: Sendable {
     let roles: SingleNode
     let gate = CallGate()

@@ -53,7 +53,7 @@ public final class MetricsStore: Sendable {
 
     /// Stores one sample.
     ///
-    /// Each write waits for the disk, so write many samples with one call.
+    /// Each call waits for the disk. To store many samples, pass them all to ``write(_:tenant:)``.
     public func write(
         _ labels: Labels,
         value: Double,

@@ -6,7 +6,7 @@ internal import Distribution
 internal import HashRing
 internal import ServiceLifecycle
 
-/// Reports the ingesters that this distributor cannot reach to all other ingesters.
+/// Tells all other ingesters which ingesters this distributor cannot reach.
 ///
 /// The other ingesters may then flush early, because some of their samples lack a replica; see `CopyRepair`.
 struct MissedWritesReport: Service {

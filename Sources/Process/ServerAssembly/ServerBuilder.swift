@@ -20,7 +20,7 @@ package struct ServerBuilder: Sendable {
     private let requests: BackgroundRequests?
     private let moving: MovingSettings
 
-    /// - Parameter bucket: Holds the bytes of old blocks; nil without `store.objects`, and in roles that read no
+    /// - Parameter bucket: Holds the bytes of old blocks; nil if `store.objects` is not set, or if the role reads no
     ///   blocks.
     package init(
         _ settings: RoleSettings,

@@ -5,7 +5,8 @@ internal import UnixSignals
 /// Reloads files on SIGHUP.
 struct HangupService: Service {
     let logger: Logger
-    /// Reloads the files that are polled only at long intervals; all others are reloaded within seconds anyway.
+    /// Reloads the files that are polled only at long intervals; all other files are reloaded within seconds without a
+    /// signal.
     let reload: @Sendable () -> Void
 
     func run() async throws {

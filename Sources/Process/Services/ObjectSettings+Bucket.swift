@@ -19,7 +19,7 @@ extension ObjectSettings {
     /// The value of `store.objects`; empty if no bucket is configured.
     package var location: String { bucket.url?.description ?? "" }
 
-    /// The client of the bucket, which has sent nothing yet; nil if none is configured.
+    /// Creates the client of the bucket without sending any request; returns nil if no bucket is configured.
     ///
     /// - Throws: `S3SetupError`.
     package func client(logger: Logger) throws -> (any ObjectStore)? {

@@ -28,7 +28,8 @@ extension ServiceProcess {
         let listen = settings.rpc.querierAddress(beside: settings.http.listen)
         let key = (0..<2).map { _ in String(UInt64.random(in: .min ... .max), radix: 36) }.joined()
         var transport = transport
-        // A short drain is enough: the querier that sent an unfinished part computes that part itself.
+        // A short drain is enough. If a query part is left unfinished here, the querier that sent it computes the part
+        // itself.
         transport.drainTimeout = .seconds(1)
         // A firewall or a certificate may block a peer permanently, so reconnect slowly.
         transport.longestReconnectDelay = .seconds(5)

@@ -40,7 +40,7 @@ struct SingleUse {
     /// Runs ``check()`` before the process accepts any request, unless the store is unavailable or has no schema yet.
     func checkIfStoreAnswers() async throws {
         let (answers, feed) = AsyncStream.makeStream(of: Bool.self)
-        // These tasks are not structured, because the start must not wait for a connection that hangs.
+        // Use unstructured tasks, because a task group would wait for a connection that hangs and so delay the start.
         let tasks = [
             Task { feed.yield((try? await otherSingles()) != nil) },
             Task {

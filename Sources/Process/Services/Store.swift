@@ -15,7 +15,8 @@ package struct Store: Sendable {
 
     /// - Parameters:
     ///   - clientName: See ``PostgresSettings/clientName``.
-    ///   - isAlone: Whether only this process stores samples in an SQLite file.
+    ///   - isAlone: Whether this process must be the only one that stores samples in the SQLite file; ignored for
+    ///     PostgreSQL.
     ///   - position: See ``PostgresSettings/knownPosition``.
     /// - Throws: `StoreInUse` if `isAlone` is set and another process is the main writer of the file.
     package init(
@@ -64,9 +65,10 @@ package struct Store: Sendable {
 
     func expectMigration() { kind.expectMigration() }
 
-    /// Brings the schema up to date, or checks that it is.
+    /// Brings the schema up to date if `migrating` is true; otherwise only checks that the schema is up to date.
     ///
-    /// Waits for a database that does not answer: in a cluster, all processes start at the same time.
+    /// If the database does not answer, this method waits for it, because the database and the processes of a cluster
+    /// may all start at the same time.
     ///
     /// - Parameter whileAway: Called after each attempt that the database has not answered.
     package func prepare(

@@ -6,7 +6,7 @@ internal import ServiceLifecycle
 internal import StorageSchema
 internal import Telemetry
 
-/// Prepares the schema as soon as the database answers; the process already answers probes meanwhile.
+/// Prepares the schema as soon as the database answers; until then, the process still answers health probes.
 struct StoreService: Service {
     let store: Store
     let migrating: Bool

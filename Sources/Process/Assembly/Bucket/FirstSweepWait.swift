@@ -21,7 +21,7 @@ final class FirstSweepWait: Sendable {
     private let clock: any ProcessClock
     private let finding = Mutex<Finding?>(nil)
 
-    /// The milliseconds for which queries wait for the sweep, counted from the first such query of a term.
+    /// How long queries wait for the sweep, in milliseconds from the first query of a term.
     private static let patience: Int64 = 5000
 
     init(store: any RoleStore, losses: LossCopy, clock: any ProcessClock) {

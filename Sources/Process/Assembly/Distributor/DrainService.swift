@@ -2,7 +2,9 @@ internal import BackgroundWork
 internal import Distribution
 internal import ServiceLifecycle
 
-/// Delays shutdown until the writes to replicas have finished, which may be after their requests were answered.
+/// Delays shutdown until all writes to replicas have finished.
+///
+/// A write to a slow replica may still be running after the client has received its response.
 struct DrainService: Service {
     let distributor: Distributor
 

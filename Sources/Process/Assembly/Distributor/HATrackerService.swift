@@ -15,7 +15,7 @@ struct HATrackerService: Service {
     let clock: any ProcessClock
     let logger: Logger
 
-    /// One in this many polls reads all election rows; the other polls read only recently written rows.
+    /// Every Nth poll reads all election rows, where N is this number; the other polls read only recently written rows.
     private static let pollsForAll = 12
     /// The maximum time between two rounds of this service's loop.
     private static let longestTick = Duration.seconds(1)

@@ -7,9 +7,9 @@ internal import Synchronization
 
 /// Collects the ingesters' log stamps while the ring cannot be read, so that ingesters can detect a restored disk.
 ///
-/// A log stamp is a number that increases as the write-ahead log grows. Each call sends an ingester the last stamp that
-/// this process has seen from it. By comparing that stamp with its log, the ingester can detect that it has started
-/// from a disk snapshot that was taken during an outage of the store.
+/// A log stamp is a number that increases as the write-ahead log grows. Whenever this process asks an ingester for its
+/// stamp, it also sends the last stamp that it has seen from that ingester. The ingester compares that stamp with its
+/// log. It can thus detect that it has started from a disk snapshot that was taken during an outage of the store.
 package final class LogStampRecorder: Service {
     private struct State {
         /// The last stamp seen from each ingester, by log ID.

@@ -9,7 +9,8 @@ package protocol ProcessDisk: Sendable {
     /// - Parameter queueSize: The maximum number of bytes that wait to be written.
     func openLog(sync: FileLog.Sync, queueSize: Int) throws -> any ReplayableLog
 
-    /// Reads the identity of the open log; the log gets a new identity if no earlier process has left segments in it.
+    /// Reads the identity of the open log, or creates a new identity if the log has no segments from an earlier
+    /// process.
     func openLogIdentity(hasSegments: Bool) throws -> any LogIdentity
 
     func openFlushArchive() -> any FlushArchive

@@ -8,7 +8,7 @@ internal import MetricsModel
 internal import Synchronization
 internal import Telemetry
 
-/// The ingester's side of its ring membership, which also reports problems in logs and in `/ready`.
+/// Does the ingester's work for its ring membership, and reports problems in the process log and in `/ready`.
 final class IngesterMember: RingParticipant {
     private let node: IngesterNode
     private let name: InstanceFile

@@ -250,9 +250,9 @@ struct IngesterNode: Sendable {
     ) -> IngestionSettings {
         var ingestion = settings.ingestion
         ingestion.uptime = { [start = clock.uptime] in clock.uptime - start }
-        // Extend the time in which a distributor can withdraw samples that this replica has stored but the quorum has
-        // refused. The distributor does that only after the slowest replica has answered, which can take the whole
-        // write timeout.
+        // A distributor withdraws samples from this replica if their write did not reach a quorum. It does so only
+        // after the slowest replica has answered, which can take the whole write timeout. Therefore add that timeout to
+        // the time allowed for withdrawals.
         ingestion.withdrawalTime += settings.writeTimeout.milliseconds
         ingestion.pause = { try? await clock.sleep($0) }
         ingestion.flushSpread = min(

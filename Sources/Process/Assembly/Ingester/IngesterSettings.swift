@@ -25,8 +25,8 @@ package struct IngesterSettings: Sendable {
     /// The limits on the age and the total size of the flushed blocks that are kept on the local disk.
     package var keeping = FlushKeeper.Settings()
 
-    /// The tenants' flushes are spread over a period of the block duration divided by this number.
+    /// The block duration divided by this number limits the period over which the tenants' flushes are spread.
     ///
-    /// The period is at most 5 min.
+    /// The period is also never longer than 5 min.
     package static let flushSpreadDivisor: Int64 = 24
 }

@@ -13,7 +13,8 @@ struct LogStampService: Service {
     let node: IngesterNode
     let clock: any ProcessClock
     let logger: Logger
-    /// Whether the log's stamp has been compared with the stamp in the store; it must not advance before that.
+    /// Whether the log's stamp has been compared with the stamp in the store; the log's stamp must not advance before
+    /// that.
     let isCompared: @Sendable () -> Bool
 
     private static let interval = Duration.seconds(1)

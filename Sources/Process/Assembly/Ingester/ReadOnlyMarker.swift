@@ -1,4 +1,4 @@
-/// The file that marks an ingester as read-only; it is beside the log.
+/// The file that marks an ingester as read-only; it is stored next to the write-ahead log.
 struct ReadOnlyMarker: Sendable {
     /// The file cannot be written or removed.
     struct Failure: Error, CustomStringConvertible {

@@ -32,8 +32,8 @@ struct RingMemberService: Service {
             return
         }
         if reason == .fenced { throw FencedError() }
-        // Stop here if the ingester does not serve reads. That means that its replay did not finish, so the log still
-        // has unflushed samples.
+        // Return if the ingester does not serve reads. In that case its replay did not finish, so the log still has
+        // unflushed samples.
         guard node.ingester.life.takesReads else { return }
         node.rememberStored()
         guard gaps.gap == nil else {
@@ -41,7 +41,8 @@ struct RingMemberService: Service {
                 "this ingester stays on the ring as missing: others have not stored the samples that its log has lost"
             )
         }
-        // Ignore a failure to remove the file. Its only effect is that the next run has to use the same instance name.
+        // Ignore a failure to remove the instance file. If the file remains, the only effect is that the next run has
+        // to use the same instance name.
         try? name.remove()
         guard control.wantsStop else { return }
         // Wait for the operator to stop the process. If the process exited by itself, a supervisor would restart it.

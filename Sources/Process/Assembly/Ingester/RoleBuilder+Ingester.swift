@@ -6,7 +6,7 @@ internal import ServiceLifecycle
 internal import Telemetry
 
 extension RoleBuilder {
-    /// Opens the log.
+    /// Creates the ingester of this process, and opens its write-ahead log.
     func ingesterNode(flushShare: @escaping @Sendable () -> FlushShare?) throws -> IngesterNode {
         var settings = settings
         settings.ingestion.ledger = ledger

@@ -8,10 +8,10 @@ struct StoredPastFile: Sendable {
 
     /// Returns the `StoredPast` that the previous run saved, and removes the file; nil if there is no valid file.
     ///
-    /// The file is removed so that a run that ends without flushing everything leaves no outdated state.
+    /// If the file stayed and this run ended without flushing everything, the next run would read outdated state.
     ///
-    /// - Parameter segment: The first log segment of this run. After a loss of power, an old file may reappear; it is
-    ///   ignored because it does not name `segment - 1`.
+    /// - Parameter segment: The first log segment of this run. A valid file names `segment - 1` as the last segment of
+    ///   its run. An older file, which may reappear after a loss of power, is therefore ignored.
     func take(before segment: UInt64) -> StoredPast? {
         guard let text = disk.text(of: Self.name), (try? disk.setText(nil, of: Self.name)) != nil
         else { return nil }

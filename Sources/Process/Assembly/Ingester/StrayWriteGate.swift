@@ -15,7 +15,8 @@ final class StrayWriteGate: Sendable {
         var hasStore = false
         /// The tenants whose queries are known to include this ingester; cleared at each read of the ring.
         var asking: Set<TenantID> = []
-        /// The times at which the lease was acquired and last renewed; the range starts anew after any interruption.
+        /// The range from the time at which the lease was acquired to its last renewal; it starts anew after any
+        /// interruption.
         var announced: ClosedRange<Int64>?
         var refusedAt: Int64?
     }
@@ -58,7 +59,8 @@ final class StrayWriteGate: Sendable {
 
     /// Throws if queries of the tenant may still skip this ingester.
     ///
-    /// While the store is unavailable, all writes are admitted, because the writer may have a newer ring.
+    /// While the store is unavailable, all writes are admitted. This ingester cannot read the ring then, and the writer
+    /// may have a newer ring in which this ingester belongs to the tenant's shard.
     func admit(_ tenant: TenantID) async throws(IngesterError) {
         guard state.withLock({ $0.hasStore && !$0.asking.contains(tenant) }), isSkipped(by: tenant)
         else { return }

@@ -2,7 +2,7 @@ internal import CoreMetrics
 package import HashRing
 internal import Telemetry
 
-/// The state of the ring as this process sees it.
+/// The metrics that show the state of the ring as this process sees it.
 package struct RingMetrics: Sendable {
     private let gauges = ShownMember.states.map { state in
         (

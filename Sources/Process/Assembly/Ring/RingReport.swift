@@ -5,7 +5,7 @@ package import Telemetry
 
 /// Reports the state of the ring to operators, in logs and in `/ready`.
 package struct RingReport: Sendable {
-    /// The readiness that reflects the state of the ring; nil if the process can do its job without a ring.
+    /// The process's readiness, in which the state of the ring is reported; nil if the process can work without a ring.
     let readiness: Readiness?
     let logger: Logger
 

@@ -7,9 +7,9 @@ package import StorageSchema
 package import Telemetry
 
 extension RoleBuilder {
-    /// Creates the ring watch of a process that calls ingesters, and the targets of its writes.
+    /// Creates the write targets and the ring watch for a process that calls ingesters.
     ///
-    /// Reads use the watch to find the ingesters.
+    /// Writes use the targets to find the ingesters, and reads use the watch.
     package func ring(
         over transport: any IngesterTransport,
         readiness: Readiness

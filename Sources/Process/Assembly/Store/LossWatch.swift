@@ -56,8 +56,8 @@ package struct LossWatch: Service {
             for loss in losses where !reported.contains(loss) { logger.report(loss) }
             reported = Set(losses)
             // Do not save losses with the cause `objectsUnknown`, which means that the bucket has blocks that the
-            // catalog lacks. The bucket itself is the evidence of such a loss. Also, a recovery deletes its record
-            // without an operator's acknowledgement.
+            // catalog lacks. Such a loss needs no copy on disk, because the bucket itself is the evidence. Also, a
+            // recovery deletes the record of such a loss without an operator's acknowledgement.
             known?.losses = losses.filter { $0.cause != .objectsUnknown }
             if let known, known != saved, save(known, &reminder) { saved = known }
         }
@@ -79,7 +79,7 @@ package struct LossWatch: Service {
         }
     }
 
-    /// Copies the losses that were saved in the file to the store, which may lack them.
+    /// Records the losses from the file in the store, because the store may lack them.
     ///
     /// - Returns: The new contents of the file for this store, with an empty list of losses.
     private func restore(_ known: LossFile.Contents?) async throws -> LossFile.Contents {

@@ -15,7 +15,8 @@ struct BackgroundThreads: WorkerPool {
         _ work: @escaping @Sendable () throws -> Value
     ) async throws -> Value {
         try await threads.run {
-            // On Linux, 0 is the calling thread alone. If the call fails, the thread keeps normal priority.
+            // On Linux, the ID 0 selects only the calling thread, not the whole process. If the call fails, the thread
+            // keeps normal priority.
             _ = setpriority(__priority_which_t(PRIO_PROCESS.rawValue), 0, Self.niceness)
             return try work()
         }

@@ -27,10 +27,12 @@ package struct RPCSecurity: Sendable {
         watch = IdentityWatch(identity: identity, logger: logger)
     }
 
-    /// The name of ``protection`` in `/ready`.
+    /// The name under which the ``protection`` check appears in `/ready`.
     package static let condition = "rpc"
 
-    /// A readiness check that fails if an ingester is on another machine; nil if calls may leave this machine.
+    /// A readiness check that fails if an ingester is on another machine, because calls without TLS must stay local.
+    ///
+    /// It is nil if the configuration allows calls to other machines.
     package var protection: (@Sendable ([RingMember]) -> Readiness.Condition)? {
         guard transport == .plaintextOnLoopback else { return nil }
         return { members in

@@ -88,7 +88,9 @@ package final class AccessTokenRegister: AccessTokenDirectory {
         state.withLock { $0.uses.noteWritten(due) }
     }
 
-    /// Converts a row; nil if its selector cannot be parsed, because the token could then allow more than it should.
+    /// Converts a row to an access token; returns nil if the row's selector cannot be parsed.
+    ///
+    /// Without its selector, the token would allow more than it should.
     private func token(_ row: AccessTokenRow) -> AccessToken? {
         let definition = row.definition
         do {

@@ -24,7 +24,7 @@ package final class AccessTokenWatch: Service {
         var term: String?
         /// IDs of the tokens that this process has seen revoked, oldest first.
         var revoked: [String] = []
-        /// Whether the store may still have some of the tokens in `revoked`.
+        /// Whether the last read of the store still listed some of the tokens in `revoked`.
         var hasRevoked = false
         /// The file that remembers revoked tokens across restarts; nil if the process keeps no files.
         var file: RevokedTokensFile?
@@ -46,9 +46,9 @@ package final class AccessTokenWatch: Service {
     ///
     /// It is short, so that new tokens and revocations take effect quickly.
     private static let interval = Duration.seconds(1)
-    /// One in this many polls reads all tokens, even if the version of the token list has not changed.
+    /// Every Nth poll reads all tokens even if the version of the token list has not changed, where N is this number.
     ///
-    /// A restored backup may have the same version number but different tokens.
+    /// This is needed because a restored backup may have the same version number but different tokens.
     private static let pollsForAll = 30
     /// The maximum number of revoked tokens that are remembered.
     private static let maximumRevoked = 10_000

@@ -12,7 +12,7 @@ internal import Telemetry
 
 /// Keeps the keys for JSON Web Tokens up to date.
 ///
-/// If they cannot be read, the last good ones stay in force.
+/// If the keys cannot be read, the last keys that were read successfully stay in force.
 package final class KeySetWatch: Service {
     /// How often a key set is reloaded.
     struct Pace {

@@ -8,13 +8,14 @@ internal import Ruling
 
 /// Reads the configuration of a process.
 package enum Configuration {
-    /// Reads and checks flags, environment variables and the file, in this order of precedence, and then the overrides
-    /// file.
+    /// Reads and checks the flags, the environment variables, the configuration file and the overrides file.
+    ///
+    /// Flags take precedence over environment variables, which take precedence over the configuration file.
     ///
     /// - Parameters:
     ///   - arguments: The arguments after the program's name and its subcommand.
-    ///   - environment: The environment variables. Besides `ENGRAM_…`, only those of OpenTelemetry and of Kubernetes'
-    ///     API server are read.
+    ///   - environment: The environment variables. Besides `ENGRAM_…`, only the variables of OpenTelemetry and of
+    ///     Kubernetes' API server are read.
     ///   - host: Facts about the machine, which some defaults depend on.
     /// - Throws: An error that lists the mistakes and carries the exit status.
     package static func load(
@@ -103,7 +104,8 @@ package enum Configuration {
         /// The source of the value of each key that was set.
         var sources: [String: ValueSource] = [:]
 
-        /// Reads one key; the value of a key that only other executables have is checked and ignored.
+        /// Reads one key into the settings; if this executable does not have the key, the value is checked but not
+        /// used.
         mutating func take(
             _ key: ConfigurationKey,
             from sources: ConfigurationSources

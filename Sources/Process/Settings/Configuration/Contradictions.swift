@@ -31,10 +31,10 @@ enum Contradictions {
         }
     }
 
-    /// Returns the error message for a required TLS file that is not set; nil if it is set or not required.
+    /// Returns an error message if the TLS file for `key` is not set although another TLS file of the same port is set.
     ///
     /// - Parameters:
-    ///   - files: The TLS files of a port by their keys.
+    ///   - files: The paths of the port's TLS files, by configuration key.
     ///   - needs: The files that TLS needs on that port, as text for the message.
     private static func missingFile(
         _ key: String,

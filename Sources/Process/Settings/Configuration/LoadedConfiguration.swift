@@ -21,7 +21,7 @@ package struct LoadedConfiguration: Sendable {
     package let overrides: TenantOverrides
     /// Warnings about settings in the files that may not do what their author expects.
     package internal(set) var warnings: [ConfigurationWarning] = []
-    /// Whether the settings have been read: `--help` and `--version` ignore them.
+    /// Whether the settings have been read; false with `--help` and `--version`, which do not need them.
     package internal(set) var wasRead = true
 
     /// Whether the configuration sets `limits.ingestionRateStrategy`.

@@ -10,8 +10,9 @@ extension CortexConversion {
 
         /// Determines the origin of a configuration, with a note for the operator if its keys contradict `expected`.
         ///
-        /// Cortex is merely the command's default, so a file is read as Mimir's if it has a key that is unique to Mimir
-        /// and none that is unique to Cortex. An explicit `--mimir` always applies.
+        /// If `expected` is Cortex, that is merely the command's default. The file is then read as Mimir's if it has a
+        /// key that is unique to Mimir and none that is unique to Cortex. If the operator has passed `--mimir`, the
+        /// file is always read as Mimir's.
         static func of(_ root: YAMLNode, expected: Origin) -> (origin: Origin, note: String?) {
             switch (expected, cortex.ownKey(in: root), mimir.ownKey(in: root)) {
             case (.cortex, nil, let key?):

@@ -63,7 +63,8 @@ package struct CortexConversion: Sendable {
         configuration = yaml
     }
 
-    /// Walks a mapping down to the keys that ``CortexSetting`` lists.
+    /// Converts the entries of a mapping, and descends into nested mappings until it reaches keys that
+    /// ``CortexSetting`` lists.
     ///
     /// - Parameter prefix: The names of the enclosing sections, each followed by a dot.
     private mutating func take(_ node: YAMLNode, below prefix: String) {
