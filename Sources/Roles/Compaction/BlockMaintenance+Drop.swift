@@ -4,12 +4,12 @@ internal import MetricsModel
 extension BlockMaintenance where Self: LeaseStore {
     /// Removes a lost or damaged block from the catalog, without a grace period.
     ///
-    /// A grace period would keep the block's retired row. If a merge or an import then produced the same block again,
-    /// it would revive that row together with the damaged bytes.
+    /// During a grace period, the catalog would keep the block's row, marked as retired. If a merge or an import then
+    /// produced the same block again, the catalog would revive that row together with the damaged bytes.
     ///
-    /// - Parameter announceLoss: Records the loss, and returns once queries warn of it. It is not called if the drop is
-    ///   refused.
-    /// - Returns: false if another block of the tenant is being dropped.
+    /// - Parameter announceLoss: Records the loss, and returns once queries warn of the loss. The closure is not called
+    ///   if this method returns false.
+    /// - Returns: false, without dropping the block, if another block of the tenant is being dropped.
     package func drop(
         _ block: BlockRecord,
         _ settings: CompactionSettings,

@@ -50,7 +50,8 @@ public struct BlockMerge: ~Copyable, Sendable {
     public let seriesCount: Int
 
     /// - Parameters:
-    ///   - blocks: At least one. If blocks differ in a sample, the first one wins.
+    ///   - blocks: The blocks to merge; there must be at least one. If several blocks have a sample with the same
+    ///     series and timestamp, the first of these blocks wins.
     ///   - metadata: The metric metadata of all input blocks; each merged block gets the entries for its metrics.
     public init(
         _ blocks: [BlockDirectory],
@@ -69,7 +70,7 @@ public struct BlockMerge: ~Copyable, Sendable {
         self.metadata = metadata
     }
 
-    /// The pages that are needed next, by index of the block.
+    /// The pages that the merge needs next, together with the index of the input block that holds them.
     public var need: [(block: Int, pages: [NeededPage])] {
         open.compactMap { number in
             let pages = sources[number].scan.neededPages
@@ -79,7 +80,8 @@ public struct BlockMerge: ~Copyable, Sendable {
 
     private var needsPages: Bool { open.contains { sources[$0].scan.current == nil } }
 
-    /// Approximate bytes in memory: pages of the given blocks, and the merged block.
+    /// The approximate number of bytes that the merge holds in memory, for pages of the input blocks and for the merged
+    /// block.
     public var memory: Int {
         var size = open.reduce(0) { $0 + sources[$1].scan.memory }
         size += 8 * (columns.timestamps.capacity + columns.values.capacity)

@@ -69,8 +69,8 @@ final class CompactionMetrics: Sendable {
         )
     }
 
-    /// - Parameter time: When the change begins to remove samples, in milliseconds since the Unix epoch; nil if none is
-    ///   pending.
+    /// - Parameter time: When the tenant's pending change of retention begins to remove samples, in milliseconds since
+    ///   the Unix epoch; nil if no change is pending.
     func setRetentionChange(_ time: Int64?, of tenant: TenantID) {
         retentionChanges.withLock { gauges in
             guard let time else {

@@ -22,7 +22,9 @@ public struct CompactionPlan: Sendable, Equatable {
     public static let dayLevel = 2
     /// The length of a window, in milliseconds.
     static let window: Int64 = 7_200_000
-    /// The size in bytes up to which blocks of a window are merged before their day is over.
+    /// The maximum size in bytes of a block that counts as small.
+    ///
+    /// Before a day is over, only small blocks are inputs of merges.
     static let smallSize = 8 << 20
     /// The number of small blocks in a window that makes a merge worthwhile.
     static let smallCount = 4
@@ -32,7 +34,8 @@ public struct CompactionPlan: Sendable, Equatable {
     static let comparisonTime: Int64 = 300_000
     /// The number of blocks with late samples that makes a merge with the day's blocks worthwhile.
     static let lateCount = 8
-    /// The maximum size in bytes of late blocks that wait in the database while their day is in the bucket.
+    /// The total size in bytes at which late blocks no longer wait for more late samples, if their day is already in
+    /// the bucket.
     static let largestWaitingSize = 1 << 30
 
     /// The jobs, in order of time.
@@ -159,8 +162,8 @@ public struct CompactionPlan: Sendable, Equatable {
     ) -> [Job] {
         let small = fresh.filter { $0.size <= smallSize }
         let byWindow = Dictionary(grouping: small) { $0.range.start / window }
-        // The start of the newest block shows up to what time the ingesters have flushed, whatever their flush delay
-        // is.
+        // Take the start of the newest block as the time up to which the ingesters have flushed. This holds for any
+        // flush delay of the ingesters.
         let flushedUntil = min(now, fresh.map(\.range.start).max() ?? .min)
         return byWindow.sorted { $0.key < $1.key }.compactMap { number, blocks in
             let (end, overflows) = ((number + 1).multipliedReportingOverflow(by: window))
@@ -181,9 +184,10 @@ public struct CompactionPlan: Sendable, Equatable {
         return !overflows && now >= due
     }
 
-    /// The smallest blocks, in the order of the catalog.
+    /// Returns the `count` smallest blocks, in the order of the catalog.
     ///
-    /// Choosing them avoids rewriting the results of earlier merges before all other blocks are merged.
+    /// The results of earlier merges tend to be larger, so they are not rewritten before the other blocks have been
+    /// merged.
     private static func smallest(_ count: Int, of blocks: [BlockRecord]) -> [BlockRecord] {
         blocks.indices.sorted { (blocks[$0].size, $0) < (blocks[$1].size, $1) }
             .prefix(count).sorted().map { blocks[$0] }

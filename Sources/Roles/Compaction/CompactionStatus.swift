@@ -20,11 +20,11 @@ public struct CompactionStatus: Sendable, Equatable {
     public var jobs: [Job] = []
     /// Days that wait to be merged.
     public var queueLength = 0
-    /// Merges that finished since the start.
+    /// The number of merges that have finished since the compactor started.
     public var finishedCount = 0
     public var failedCount = 0
-    /// When a pass over all tenants last ended without a failure, in milliseconds since the Unix epoch; nil if none
-    /// has since the start.
+    /// When a pass over all tenants last ended without a failure, in milliseconds since the Unix epoch; nil if that has
+    /// not happened since the compactor started.
     public var lastSuccess: Int64?
     public var lastError: String?
     /// When the last error occurred, in milliseconds since the Unix epoch.
@@ -56,7 +56,7 @@ final class StatusBoard: Sendable {
         state.withLock { change(&$0.status) }
     }
 
-    /// Sets the progress of a merge; nil once it has ended.
+    /// Sets the progress of the merge of `day`; a `job` of nil means that the merge has ended.
     func set(_ job: CompactionStatus.Job?, of day: CompactionDay) {
         state.withLock { $0.jobs[day] = job }
     }

@@ -9,17 +9,18 @@ extension Compactor {
         /// The total size in bytes of the rewritten blocks before the rewrite.
         package var sizeBefore = 0
         package var sizeAfter = 0
-        /// The number of blocks that are left unchanged, because summaries would make up too much of their size.
+        /// The number of blocks that are left unchanged, because the summaries of their series would make up too much
+        /// of their size.
         package var unchanged = 0
         /// The number of blocks that were skipped because another worker holds the lease of their day.
         package var takenByOthers = 0
         package var failures: [String] = []
     }
 
-    /// Rewrites the day-level blocks that have no summaries, starting with each tenant's newest block.
+    /// Rewrites the day-level blocks that have no summaries of their series, starting with each tenant's newest block.
     ///
-    /// The rewrite can be cancelled and repeated. The report lists the blocks that failed; their failure does not
-    /// affect other blocks.
+    /// `docs/design/summaries.md` describes summaries. The rewrite can be cancelled and repeated. The report lists the
+    /// blocks that failed; their failure does not affect other blocks.
     ///
     /// - Throws: ``StoreError`` if the catalog cannot be read, `CancellationError`.
     package func rewriteBlocks() async throws -> RewriteReport {

@@ -29,15 +29,16 @@ public final class Compactor: Sendable {
     private let board = StatusBoard()
     let metrics = CompactionMetrics()
 
-    /// The maximum number of days of one pass.
+    /// The maximum number of days that one pass merges.
     ///
-    /// The rest waits for the next pass.
+    /// Further days wait for the next pass.
     private static let maximumQueue = 10_000
     /// The maximum number of catalog rows or tenants in one call of the store.
     static let pageSize = 1000
     /// The maximum number of jobs for one day in one pass.
     ///
-    /// This is only a safeguard: each job reduces the number of unmerged blocks, so the limit is never reached.
+    /// This is only a safeguard against an endless loop: each job reduces the number of unmerged blocks, so a day runs
+    /// out of jobs by itself.
     private static let maximumJobsPerDay = 64
 
     /// - Parameters:

@@ -53,8 +53,8 @@ struct MergeJob {
     func stageChildren(
         onProgress: @Sendable (Double) -> Void
     ) async throws -> (children: [BlockRecord], peakMemory: Int) {
-        // All jobs of a day share one crash guard name, because after a crash the restarted process may choose
-        // different blocks of that day.
+        // The crash guard counts crashes by the name of the work. All jobs of a day share one name, because after a
+        // crash the restarted process may choose different blocks of that day.
         let day = CompactionDay(tenant: lease.tenant, containing: parents[0].range.start)
         return try await settings.crashGuard.run(
             "merge of day \(day.number) of tenant \(day.tenant)"

@@ -41,7 +41,9 @@ struct RetentionPass {
     /// The maximum number of label pages that are decoded at the same time.
     private static let pagesPerStep = 32
 
-    /// The next blocks to check, oldest first; one block beyond `maximumBlocks` signals that more remain.
+    /// Returns the next blocks to check, oldest first.
+    ///
+    /// If more than `maximumBlocks` blocks are due, the result has one extra block, which signals that more remain.
     static func jobs(
         of plan: RetentionPlan,
         for tenant: TenantID,

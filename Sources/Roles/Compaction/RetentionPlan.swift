@@ -16,8 +16,9 @@ struct RetentionPlan: Sendable {
 
         func removes(_ labels: Labels) -> Bool { expired.allSatisfy { $0.contains(labels) } }
 
-        /// A hash of the series that this step removes; the catalog stores it as the mark of each block that the step
-        /// has processed.
+        /// A hash that identifies the set of series that this step removes.
+        ///
+        /// The catalog stores the hash as a mark on each block that the step has processed.
         var digest: Int64 { Set(expired.map(\.digest)).reduce(0, &+) }
 
         /// The digests that mark a block as needing no rewrite in this step.

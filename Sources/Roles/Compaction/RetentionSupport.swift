@@ -23,7 +23,9 @@ package struct RetentionSupport: Sendable {
 
 /// An event that a compactor reports about the retention of a tenant.
 package enum RetentionEvent: Sendable, Equatable {
-    /// A new policy will remove more than an earlier one, starting at `until`, in milliseconds since the Unix epoch.
+    /// A new policy is pending until the time `until`, in milliseconds since the Unix epoch.
+    ///
+    /// From that time on, the policy removes samples that an earlier policy kept.
     case pending(until: Int64)
     /// A new policy is in force, because it needs no delay or its delay is over.
     case inForce

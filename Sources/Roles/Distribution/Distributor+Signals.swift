@@ -10,7 +10,7 @@ extension Distributor {
     /// - Parameter now: Wall clock, in milliseconds since the Unix epoch.
     public func limitUsage(now: Int64) -> [LimitUsage] { rates.usage(now: now) }
 
-    /// Refused writes that have to be reported now; each is returned once.
+    /// Returns the refused writes that are due to be reported; each is returned only once.
     ///
     /// - Parameter uptime: The time of a monotonic clock, in milliseconds.
     public func refusedWrites(uptime: Int64) -> [RefusedWrites] { refusals.take(at: uptime) }
@@ -39,7 +39,7 @@ extension Distributor {
         return found.first.map { "\($0.series): \($0.fault)" }
     }
 
-    /// Detects series with several senders whose writes arrive at different distributors.
+    /// Detects series that have several senders, even if each sender writes through a different distributor.
     ///
     /// Each distributor reports the senders that it has seen to one ingester. All distributors choose the same ingester
     /// for a tenant, so their reports can be compared there.
@@ -66,7 +66,7 @@ extension Distributor {
         sharedSeries.recent(at: now)
     }
 
-    /// Why most writes would fail now; nil if they would succeed.
+    /// The reason why most writes would fail now; nil if at least half of the series can reach a quorum.
     public var writeObstacle: WriteObstacle? {
         let targets = ring.current()
         let (ring, causes) = (targets.ring, targets.clients.map(\.unreachableCause))
@@ -90,7 +90,7 @@ public struct WriteObstacle: Sendable, Equatable {
     /// An ingester that accepts no writes, because of its state, its heartbeat or its connection.
     public struct Missing: Sendable, Equatable {
         public var member: RingMember
-        /// Why it cannot be reached; nil if it can.
+        /// Why the ingester cannot be reached; nil if it is reachable.
         public var cause: String?
     }
 

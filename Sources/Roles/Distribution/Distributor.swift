@@ -28,7 +28,8 @@ public final class Distributor: Sendable {
     private let pool: WriteScratchPool
     /// Counts the requests in flight.
     private let requests = Mutex(TenantShares())
-    /// The ingesters that a write has not reached in time.
+    /// The names of the ingesters that were unreachable or timed out in a write, since `takeUnreachedIngesters()` was
+    /// last called.
     let unreached = Mutex<Set<ByteString>>([])
     let rates = IngestionRates()
     let discarded: DiscardLog
@@ -298,8 +299,8 @@ public final class Distributor: Sendable {
 
     /// Counts more bytes of a request against the in-flight limit.
     ///
-    /// All bytes of a request are in one memory claim, because the ledger lets a claim exceed the limit only if no
-    /// other claim exists. A large request with two claims would be refused on every retry.
+    /// All bytes of a request must be in one memory claim. The ledger lets a claim exceed the limit only if no other
+    /// claim exists, so a request that exceeds the limit and has two claims would be refused on every retry.
     func grow(_ claim: MemoryClaim, by count: Int) throws(PushError) {
         do { try claim.take(count) } catch {
             throw overloaded("bytes of requests in flight", error)

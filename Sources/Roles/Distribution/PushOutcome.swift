@@ -25,13 +25,13 @@ public struct PushOutcome: Sendable, Equatable {
     ///
     /// It is shorter than 1024 bytes.
     public internal(set) var message: String?
-    /// The refusal message for exemplars and metadata.
+    /// A message like ``message`` for refused exemplars, or else for refused metadata; nil if neither was refused.
     public internal(set) var note: String?
 
     /// Whether the request comes from an HA replica that is not elected, so that nothing of it had to be stored.
     public internal(set) var isDeduplicated = false
 
-    /// Whether a replica may still hold the value of a refused sample, instead of the value that was acknowledged for
+    /// Whether an ingester may still hold the value of a refused sample, instead of the value that was acknowledged for
     /// the same timestamp.
     package private(set) var mayKeepRefusedValue = false
 

@@ -1,9 +1,9 @@
 internal import ConfigurationText
 
-/// A key in the configuration of Cortex or Mimir, and what becomes of it.
+/// A key in the configuration of Cortex or Mimir, and how it is converted to an Engram setting.
 ///
-/// Of the section `limits`, this table lists only the keys that are process settings in Engram, not tenant limits;
-/// ``LimitsReader`` reads the rest.
+/// Most keys in the section `limits` are tenant limits, which ``LimitsReader`` reads. The table of this type lists a
+/// key of that section only if the key is a process setting in Engram.
 struct CortexSetting: Sendable {
     enum Fate: Sendable {
         /// The Engram key with the same meaning, and how its value is written.
@@ -59,7 +59,7 @@ struct CortexSetting: Sendable {
         byPath[path] != nil || settings.contains { $0.path.hasPrefix(path + ".") }
     }
 
-    /// The Cortex settings that correspond to the value of an Engram key; empty if there are none.
+    /// Converts `text`, the value of the Engram key `key`, to Cortex settings; empty if Cortex has no such setting.
     static func values(of key: String, _ text: String) -> [(path: String, text: String)] {
         var values: [(path: String, text: String)] = []
         for setting in settings {
@@ -207,7 +207,7 @@ struct CortexSetting: Sendable {
         }
     }
 
-    /// Sections and keys without a counterpart, by reason.
+    /// The Cortex sections and keys that have no counterpart in Engram, as space-separated paths keyed by the reason.
     private static let reasons: KeyValuePairs<String, String> = [
         "each role is a program: engram-distributor, engram-ingester, engram-querier; engram is all of them":
             "target",
@@ -254,7 +254,7 @@ struct CortexSetting: Sendable {
         "no statistics are sent anywhere": "usage_stats",
     ]
 
-    /// The paths of keys in both sections that configure the Alertmanager client.
+    /// Returns the space-separated paths of the given keys under both `rulerClient` and `tenantClient`.
     private static func alertmanagerClients(_ names: String...) -> String {
         names.map { "\(rulerClient).\($0) \(tenantClient).\($0)" }.joined(separator: " ")
     }

@@ -2,7 +2,8 @@ internal import YAMLCoding
 
 /// Expands the variables in a value as Cortex and Mimir do with `-config.expand-env`, assuming that no variable is set.
 struct VariableExpansion {
-    /// The value with `30d` in place of `${KEEP:30d}`; nil if a variable has no default.
+    /// The value with each variable replaced by its default, such as `30d` for `${KEEP:30d}`; nil if a variable has no
+    /// default.
     private(set) var value: YAMLNode?
     /// Whether a default was used.
     private(set) var hasDefault = false

@@ -16,7 +16,8 @@ package struct AuthSettings: Sendable, Equatable {
     package var mode = Mode.none
     /// The file or the URL with the keys for JSON Web Tokens; empty if there are none.
     package var jwtKeySet = ""
-    /// The file with certificate authorities to trust for the key set URL besides the system's; empty if there is none.
+    /// A file with additional certificate authorities to trust when the key set is fetched from a URL; empty if only
+    /// the system's authorities are trusted.
     package var jwtKeySetTrustRootsFile = ""
     /// The file with the bearer token for the key set URL; empty if it needs none.
     package var jwtKeySetTokenFile = ""
@@ -168,7 +169,8 @@ package struct AuthSettings: Sendable, Equatable {
 }
 
 extension ServiceSettings {
-    /// Returns warnings for JWT or mesh clients that are configured, but that other settings cause to be refused.
+    /// Returns a warning if JWT or mesh authentication is configured, but other settings make the server refuse its
+    /// clients.
     func accessWarnings(sources: [String: ValueSource]) -> [ConfigurationWarning] {
         var refusals: [(key: String, text: String)] = []
         if !auth.jwtKeySet.isEmpty, let refusal = auth.jwt.missingSettings {

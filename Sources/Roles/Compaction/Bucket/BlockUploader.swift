@@ -2,13 +2,16 @@ package import ClusterInterface
 internal import MetricsModel
 internal import Synchronization
 
-/// Uploads blocks to the bucket, verifies them and writes their descriptions, after probing that the bucket works.
+/// Uploads blocks to the bucket, verifies the uploads, and writes an ``ObjectDescription`` for each.
+///
+/// Before it uploads, it tests that the bucket works.
 package final class BlockUploader: Sendable {
     /// Where the samples of a new block come from.
     package enum Source {
-        /// Blocks in the database; if the upload fails, the new block is stored there too.
+        /// The samples come from blocks in the database; if the upload fails, the new block is stored in the database
+        /// too.
         case database
-        /// Blocks of which at least one is in the bucket.
+        /// The samples come from existing blocks, of which at least one is in the bucket.
         case bucket
         case `import`
     }

@@ -11,9 +11,10 @@ package struct MovingSettings: Sendable, Equatable {
     package var keepingTime = Duration.seconds(35 * 86_400)
     /// Each object is read and compared with its hash about this often; never if it is zero.
     package var checkingTime = Duration.seconds(30 * 86_400)
-    /// How long late samples wait in the database if their day is already in the bucket.
+    /// How long late samples wait in the database before they are merged into a day whose blocks are already in the
+    /// bucket.
     ///
-    /// The wait ends once no more late samples have arrived for this long.
+    /// The wait starts again whenever another block with late samples of that day is stored.
     package var quietTime = Duration.seconds(6 * 3600)
     package var movesBlocks = true
     package var removesObjects = true
@@ -34,8 +35,9 @@ package struct MovingSettings: Sendable, Equatable {
 
     /// Whether a sweep is due.
     ///
-    /// An unfinished sweep is repeated sooner. A sweep is due at once when the database starts a new term (after a
-    /// restart or a failover), because commits may have been lost.
+    /// If the last sweep did not finish, the next one is due sooner. A sweep is due at once when the database starts a
+    /// new term (after a restart or a failover). The database may then have lost commits, so the catalog may differ
+    /// from the bucket.
     package func isSweepDue(_ state: BucketState) -> Bool {
         guard let began = state.sweepBeganAge, state.isSweptInTerm else { return true }
         let hasFinished = state.sweepFinishedAge.map { $0 <= began } ?? false

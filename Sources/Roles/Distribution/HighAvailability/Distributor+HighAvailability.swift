@@ -59,7 +59,8 @@ extension Distributor {
         return rows
     }
 
-    /// Adopts the elections that an earlier run has read.
+    /// Adopts elections that an earlier run of this process read from the store, for use while the store is
+    /// unavailable.
     package func restoreElections(_ rows: [HAElectionRow], at now: Int64) {
         tracker?.adopt(rows, areAll: false, at: now)
     }

@@ -76,8 +76,8 @@ struct FailoverBuffer: Sendable {
         filter(cluster) { $0.number != number }
     }
 
-    /// Removes the requests that no failover needs: those received before `time`, and those without a sample newer than
-    /// `newestSample`.
+    /// Removes the requests that a failover would not need: those received before `time`, and those without a sample
+    /// newer than `newestSample`.
     mutating func prune(
         _ cluster: HAClusterID,
         receivedBefore time: Int64,

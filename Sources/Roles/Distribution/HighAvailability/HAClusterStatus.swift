@@ -16,7 +16,8 @@ public struct HAClusterStatus: Sendable, Equatable {
     public var receivedAt: Int64
     /// The time of the elected replica's newest sample; nil if it has sent none.
     public var newestSample: Int64?
-    /// Samples up to this time come from the replica that was elected before; nil if there was none.
+    /// The time up to which the cluster's samples come from the previously elected replica; nil if no replica was
+    /// elected before.
     public var startTime: Int64?
     /// Version of the election in the store; 0 if it is not known.
     public var version: Int64

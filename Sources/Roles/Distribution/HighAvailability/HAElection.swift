@@ -1,8 +1,7 @@
 internal import ClusterInterface
 internal import MetricsModel
 
-/// One distributor's view of the election of an HA cluster, which decides without I/O which replica's samples are
-/// stored.
+/// Decides which replica of an HA cluster has its samples stored, from one distributor's view and without I/O.
 ///
 /// One replica is elected at a time. Another one replaces it only if both conditions hold:
 ///
@@ -10,16 +9,20 @@ internal import MetricsModel
 /// - *Sample time*: the other replica's newest sample is ahead of the elected replica's by more than the sample
 ///   failover timeout.
 ///
-/// With the first condition alone, a replica that lags behind could be elected, and its samples would be older than
-/// those already stored. Also, if two servers scrape a counter at nearly the same time, the value that is stored second
-/// may be smaller, which `rate` would treat as a counter reset. In addition, every jump of this machine's clock would
-/// trigger an election, and so would every pause after which a client sends its backlog. Sample times are capped at the
-/// time of receipt, because a sample from the future must not keep its replica elected.
+/// Silence alone would not be enough, for three reasons:
 ///
-/// The store decides the election. If several distributors write a change, only a change that is based on the newest
-/// version can win, and only one of them does. This type says what to write, and adopts what was written. The time of
-/// the elected replica's last request is written whenever the store's record is older than the update timeout. That
-/// way, other distributors learn that the replica is alive before the failover timeout ends.
+/// - A replica that lags behind could be elected, and its samples would be older than those already stored.
+/// - If two servers scrape a counter at nearly the same time, the value that is stored second may be smaller. `rate`
+///   would treat that as a counter reset.
+/// - Every jump of this machine's clock would trigger an election, and so would every pause after which a client sends
+///   its backlog.
+///
+/// Sample times are capped at the time of receipt, because a sample from the future must not keep its replica elected.
+///
+/// The store has the final say in an election. If several distributors write a change, only a change that is based on
+/// the newest version can win, and only one such change does. This type says what to write, and adopts what was
+/// written. The time of the elected replica's last request is written whenever the store's record is older than the
+/// update timeout. That way, other distributors learn that the replica is alive before the failover timeout ends.
 ///
 /// Times are milliseconds by the caller's clock, which may jump; ages in rows are by the store's clock.
 struct HAElection: Sendable, Equatable {
@@ -27,7 +30,7 @@ struct HAElection: Sendable, Equatable {
     enum Decision: Sendable, Equatable {
         /// The request comes from the elected replica. Samples up to the time `after` are dropped; nil stores all.
         case accept(after: Int64?)
-        /// The request comes from another replica.
+        /// The request comes from a replica that is not elected.
         case deduplicate
         /// The request's replica has to be elected first; see ``change(electing:)``.
         case elect
@@ -170,9 +173,10 @@ struct HAElection: Sendable, Equatable {
 
     /// Adopts the row that the store has, unless this distributor knows a newer version.
     ///
-    /// - Parameter expected: If the row is the store's answer to a change, the version that the change expected to
-    ///   replace. A row with an older version means that the store was restored from a backup, and is adopted too.
-    /// - Returns: Whether another replica is elected now.
+    /// - Parameter expected: The version that a change expected to replace, if `row` is the store's answer to that
+    ///   change. A row that is older than `expected` is adopted too, because it shows that the store was restored from
+    ///   a backup.
+    /// - Returns: Whether the elected replica has changed.
     mutating func adopt(
         _ row: HAElectionRow,
         insteadOf expected: Int64? = nil,

@@ -2,7 +2,7 @@
 enum HAStanding: Sendable {
     /// The request is stored: it comes from the elected replica, or from no HA replica.
     case stored
-    /// The request comes from another replica, and nothing of it is stored.
+    /// The request comes from a replica that is not elected, and nothing of the request is stored.
     case deduplicated(HAClusterID)
     /// The request is checked again once the election of its HA cluster is decided.
     case unsettled(UnsettledWrite)
@@ -18,7 +18,7 @@ struct UnsettledWrite: Sendable {
 
 /// How a request is admitted with respect to HA deduplication and the rate limit.
 enum Admission {
-    /// The election of its HA cluster decides.
+    /// The election of the request's HA cluster decides whether the request is stored.
     case byElection
     /// The request comes from the failover buffer, and its replica has since been elected; samples up to the time
     /// `after` are dropped.

@@ -4,8 +4,8 @@ internal import Synchronization
 
 /// Tracks the elected replica of each HA cluster that a distributor knows, and holds the failover buffer.
 ///
-/// No method waits for the store; ``Distributor`` calls the store and replays the buffer. Only one task at a time does
-/// so for an HA cluster, and others wait for it.
+/// No method waits for the store. Instead, ``Distributor`` calls the store and replays the buffer. For each HA cluster,
+/// only one task at a time does this work, and the other tasks wait for that task.
 public final class HATracker: Sendable {
     /// The decision on how to handle a request.
     enum Decision: Equatable {
@@ -325,17 +325,17 @@ public final class HATracker: Sendable {
         let hasChanged =
             state.clusters[id]?.election.adopt(row, insteadOf: expected, at: now) ?? false
         if hasChanged {
-            // This assignment also clears the flag if the buffer has no request of the newly elected replica. The
-            // previous replica may have been elected only for a moment, and may still await its replay. Clearing the
-            // flag cancels that replay, so that its buffered requests can be dropped.
+            // This assignment also clears `awaitsReplay` if the buffer has no request of the newly elected replica. The
+            // previous replica may have been elected so briefly that its requests were not replayed yet. Clearing the
+            // flag cancels that replay, so that those requests can be dropped.
             state.clusters[id]?.awaitsReplay =
                 state.kept.first(of: id, from: row.replica) != nil
         }
         prune(id, at: now, in: &state)
     }
 
-    /// Drops the buffered requests that no failover needs: those that are too old, and those with no sample newer than
-    /// the elected replica's newest.
+    /// Drops the buffered requests that a failover would not need: those that are too old, and those with no sample
+    /// newer than the elected replica's newest.
     private func prune(_ id: HAClusterID, at now: Int64, in state: inout State) {
         guard let cluster = state.clusters[id], !cluster.awaitsReplay, !cluster.isBusy else {
             return

@@ -14,7 +14,8 @@ public struct MetLimit: Sendable, Equatable {
 
     /// Finds the limit that causes refusals for this reason.
     ///
-    /// If two limits are set, the one for the whole cluster is chosen.
+    /// If both a limit per ingester and a limit for the whole cluster are set, the limit for the whole cluster is
+    /// chosen.
     ///
     /// Returns nil if the reason has no limit, or if the limit is a list.
     init?(_ reason: DiscardReason, in limits: TenantLimits) {

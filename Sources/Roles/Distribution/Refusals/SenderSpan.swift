@@ -40,7 +40,7 @@ struct SenderSpan: Sendable {
 }
 
 extension SenderSample {
-    /// The name of an attribute that the other sender lacks, or for which it has a different value.
+    /// The name of one of this sender's attributes that the sender of `other` lacks, or has with a different value.
     func attribute(notIn other: SenderSpan, _ seed: TenantSeed) -> String? {
         var names: [String] = []
         forEachAttribute(seed) { name, hash in

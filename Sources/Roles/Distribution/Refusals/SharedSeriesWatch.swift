@@ -14,7 +14,7 @@ package struct SharedSeries: Sendable {
     package let series: String
     /// A resource attribute in which the senders differ; nil if they differ only in their start timestamps.
     package let attribute: String?
-    /// Whether the senders are short-lived jobs that each send one cumulative total, so that the series shows no
+    /// Whether the senders are short-lived jobs that each send one cumulative total, in which case the series shows no
     /// growth.
     package let isOfJobs: Bool
     let time: Int64
@@ -86,7 +86,7 @@ final class SharedSeriesWatch: Sendable {
     private static let shownTime: Int64 = 900_000
     /// The milliseconds between two comparisons of a series.
     private static let comparisonInterval: Int64 = 20_000
-    /// The limits of the comparison queue; if it is full, a series is queued when its next sample arrives instead.
+    /// The limits of the comparison queue; a series that does not fit is queued later, when its next sample arrives.
     private static let maximumQueued = (tenants: 1000, series: 50)
 
     private let histories: ShardedCache<Fingerprint, Entry>

@@ -71,10 +71,11 @@ extension Distributor {
             await deliver(0, of: plan, write, to: destinations, progress: progress)
         } else {
             for target in plan.targets.indices {
-                // The tasks are unstructured for two reasons. The write to a slow replica may outlast the request
-                // (within the limit on background writes), and all writes must continue if the client closes its
-                // connection. Each task begins on this thread, because encoding a batch takes less time than waking
-                // another thread.
+                // The tasks are unstructured for two reasons. First, the write to a slow replica may outlast the
+                // request (within the limit on background writes). Second, all writes must continue if the client
+                // closes its connection.
+                //
+                // Each task begins on this thread, because encoding a batch takes less time than waking another thread.
                 Task.immediate(executorPreference: shortWorkExecutors(write.tenant)) {
                     await self.deliver(
                         target,

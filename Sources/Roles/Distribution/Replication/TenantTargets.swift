@@ -4,8 +4,8 @@ internal import Synchronization
 
 /// A snapshot of the ring, with the cached shards of the tenants that have written since the ring last changed.
 ///
-/// A lookup takes about ten nanoseconds and allocates nothing. The series of the request are then looked up on a ring
-/// that has only the members of the shard.
+/// Looking up a tenant's shard takes about ten nanoseconds and allocates nothing. The shard is a smaller ring with only
+/// the tenant's ingesters, on which the caller then finds the replicas of each series.
 public final class TenantTargets: RingView {
     private struct Key: Hashable {
         var tenant: TenantID
@@ -34,9 +34,9 @@ public final class TenantTargets: RingView {
     private static let leastTokens = 32
 
     /// - Parameters:
-    ///   - maximumTokens: If the shards have more tokens than this, all shards are dropped, and each is rebuilt when it
-    ///     is needed.
-    ///   - size: The size of a tenant's shard now; 0 is all members.
+    ///   - maximumTokens: If the cached shards together have more tokens than this, all shards are dropped, and each is
+    ///     rebuilt when it is needed.
+    ///   - size: Returns the current number of ingesters in a tenant's shard; 0 stands for all members of the ring.
     public init(
         _ all: WriteTargets,
         replicationFactor: Int,
@@ -49,7 +49,7 @@ public final class TenantTargets: RingView {
         state = Mutex(State(all: all))
     }
 
-    /// Creates the targets for callers that pass the size of each shard to ``targets(of:size:)`` themselves.
+    /// Creates an instance for callers that pass the size of each shard to ``targets(of:size:)`` themselves.
     public convenience init(
         _ all: WriteTargets,
         replicationFactor: Int,

@@ -1,6 +1,7 @@
 internal import HashRing
 
-/// Decides which replicas must withdraw samples that they stored but that the quorum refused.
+/// Decides which replicas must withdraw (remove) samples that they stored but that did not reach a quorum because other
+/// replicas refused them.
 ///
 /// A replica removes a sample only when all requests that wrote it have withdrawn it, because another request may need
 /// the sample for its quorum; see `docs/design/merging.md`.
@@ -20,7 +21,8 @@ struct Withdrawal {
 
     /// Whether a refused sample has to be withdrawn.
     ///
-    /// That is the case if the reason for the refusal shows that the sample could displace an acknowledged sample.
+    /// That is the case if the sample was refused as a conflicting value, as out of order, or as too old. Such a sample
+    /// could displace an acknowledged sample with the same timestamp.
     static func concerns(_ sample: QuorumWrite.RefusedSample) -> Bool {
         switch sample.reason {
         case .newValueForTimestamp, .outOfOrder, .tooOld: true

@@ -50,7 +50,7 @@ struct WritePlan {
 
     func group(ofMetadata entry: Int) -> Int { groupOfMetadata?[entry] ?? 0 }
 
-    /// The batch for an ingester that gets all rows; it shares all columns with the request, except the keys.
+    /// The batch for an ingester that gets all rows; it shares all columns with the request, except the series keys.
     private static func wholeTarget(
         _ write: PreparedWrite,
         member: Int,
@@ -260,7 +260,7 @@ extension WritePlan.Target {
 /// Assigns numbers to replica sets in order of appearance; uses open addressing for speed, as it runs for each series.
 private struct ReplicaSetNumbers {
     private var sets: [ReplicaSet] = []
-    /// The group numbers plus one; 0 is a free slot.
+    /// The hash table, in which each slot holds the number of a set plus one; 0 is a free slot.
     private var buckets = [UInt32](repeating: 0, count: 256)
 
     /// The number of the set; a new set gets the next number.

@@ -118,7 +118,7 @@ final class BackgroundWrites: Sendable {
         }
     }
 
-    /// Removes a write that has ended.
+    /// Records that one background write has ended.
     func end() {
         let waiters = state.withLock { state in
             state.count -= 1

@@ -10,8 +10,10 @@ package final class TenantRouter: Sendable {
     package struct Divided: Sendable {
         fileprivate let request: ReceivedRequest
         fileprivate let sender: TenantID
-        /// The parts with their destination tenants; the series of all tenants beyond the limit on routed tenants are
-        /// in one part whose tenant is nil.
+        /// The parts of the request, each with its destination tenant.
+        ///
+        /// The number of destination tenants is limited. The series of all tenants beyond that limit are in one part,
+        /// whose tenant is nil.
         fileprivate let parts: [(tenant: TenantID?, part: RequestPart)]
         fileprivate let firstBeyondLimit: String
         fileprivate let now: Int64
@@ -80,9 +82,9 @@ package final class TenantRouter: Sendable {
     /// - Throws: Only errors after which the sender has to repeat the request.
     package func send(_ divided: Divided) async throws(PushError) -> PushOutcome {
         typealias Answer = (index: Int, result: Result<PushOutcome, PushError>)
-        // Relabelling may add as many bytes to a single part as it may add to a whole request. To bound the memory, the
-        // parts are prepared one after the other. The next part waits as long as the parts in flight together exceed
-        // the maximum size of a request.
+        // The limit on the bytes that relabelling may add applies to each part separately, so all parts together could
+        // take far more memory than one request. To bound the memory, the parts are prepared one after the other. The
+        // next part waits as long as the parts in flight together exceed the maximum size of a request.
         let claim = divided.request.reservation
         let maximumSize = claim.size + distributor.settings.requestLimits.maximumBodySize
         let answers = await withTaskGroup(of: Answer.self) { group in

@@ -4,9 +4,11 @@ internal import Synchronization
 /// Records which series this distributor has checked, and to which ingesters it has sent their labels.
 ///
 /// It is only a cache. A forgotten series is checked and sent with its labels again, and an ingester that does not know
-/// a series asks for its labels. One table serves all ingesters. Each ingester is assigned one of 63 slots, and each
-/// slot is one bit in the entry of a series. If two ingesters share a slot, one of them has to ask for labels more
-/// often.
+/// a series asks for its labels.
+///
+/// One table serves all ingesters. Each ingester is assigned one of 63 slots. The entry of a series is a slot mask, in
+/// which a set bit means that the labels were sent to an ingester with that slot. If two ingesters share a slot, one of
+/// them has to ask for labels more often.
 ///
 /// The size is limited, see ``StripedSeriesCache``. A request takes a lock once to look up its series and once to
 /// record them.

@@ -29,7 +29,8 @@ extension Distributor {
             return PreparedWrite(preparation, of: request, standing: standing)
         }
         let scratch = request.scratch
-        // Requests from the failover buffer are exempt from the rate limit, both on receipt and when they are replayed.
+        // Deduplicated requests have returned above, and replayed requests skip this check. So a request that passes
+        // through the failover buffer never counts against the rate limit.
         if case .byElection = admission { try checkRate(of: scratch, preparation) }
         if masks.isEmpty { preparation.fingerprint(scratch) }
         let receivedSize = scratch.series.sideSize
@@ -52,8 +53,9 @@ extension Distributor {
     /// Validates the label bytes that the decoder hashed without parsing them, skipping series that are in
     /// ``KnownSeries``.
     ///
-    /// - Returns: The ``KnownSeries`` entry of each row, or an empty array if the caller still has to compute the
-    ///   fingerprints and look them up. If the array is not empty, the rows' fingerprints are in `preparation.columns`.
+    /// - Returns: For each row, its slot mask from ``KnownSeries``; the rows' fingerprints are then in
+    ///   `preparation.columns`. The array is empty if the caller still has to compute the fingerprints and look them
+    ///   up.
     private func confirmLabels(
         of scratch: WriteScratch,
         _ preparation: inout WritePreparation

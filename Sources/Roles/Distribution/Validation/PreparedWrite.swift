@@ -13,7 +13,8 @@ public final class PreparedWrite: Sendable {
     let standing: HAStanding
     /// The HA replica that the request comes from, if there is one and the request is stored.
     let claim: HAClaim?
-    /// The number of samples that were dropped because their timestamps precede the election of the sending HA replica.
+    /// The number of samples that were dropped because the previously elected HA replica has already delivered the data
+    /// for their timestamps.
     let supersededCount: Int
     /// The data that is not sent to ingesters because the tenant's settings drop it.
     let dropped: IntendedDrops
@@ -26,7 +27,10 @@ public final class PreparedWrite: Sendable {
     /// For each row, its index in the decoded request; empty if all rows kept their index.
     private let sourceRows: [UInt32]
     let fingerprints: [Fingerprint]
-    /// For each row, its entry in ``KnownSeries``.
+    /// For each row, a bit mask of the ingesters that were already sent the row's labels; 0 if the series is not
+    /// cached.
+    ///
+    /// Each bit stands for one ingester slot of ``KnownSeries``.
     let masks: [UInt64]
     let sampleEnds: [UInt32]
     let timestamps: [Int64]
@@ -50,7 +54,7 @@ public final class PreparedWrite: Sendable {
     let metadataRefusals: RefusalTally
     /// Samples and native histograms received, refused ones included.
     let received: Int
-    /// The number of native histograms in ``received``.
+    /// The number of native histograms among the samples that ``received`` counts.
     let histogramCount: Int
     /// Exemplars received, refused ones included.
     let exemplarCount: Int

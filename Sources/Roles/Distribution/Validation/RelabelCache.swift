@@ -1,6 +1,6 @@
 internal import MetricsModel
-// This import keeps the module's recorded API unchanged. That API lists a protocol conformance of `Optional` that is
-// declared in PromQL.
+// This import is needed only by the API compatibility check. The API digester lists a conformance of `Optional` from
+// PromQL as part of this module, and would report that conformance as removed without the import.
 internal import PromQL
 
 /// Caches the result of relabelling, so that the rules are applied to a series once instead of in every request.
@@ -24,7 +24,7 @@ final class RelabelCache: Sendable {
     ///
     /// - Parameters:
     ///   - fingerprints: The fingerprints of the series as they were received.
-    ///   - salt: The salt of the relabelling rules; results of other rules are ignored.
+    ///   - salt: A hash that identifies the relabelling rules; results of other rules are ignored.
     func fates(of fingerprints: [Fingerprint], tenant: TenantSeed, salt: UInt64) -> [Fate?] {
         var fates: [Fate?] = []
         memory.withMemory(of: tenant) { $0.find(fingerprints, salt: salt, into: &fates) }

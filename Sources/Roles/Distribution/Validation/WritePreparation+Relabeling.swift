@@ -41,7 +41,8 @@ extension WritePreparation {
                 guard
                     let (fate, isCanonical) = relabel(row, of: scratch, by: relabeling)
                 else { continue }
-                // Do not cache the result for non-canonical labels, which must be sorted before the rules are applied.
+                // Cache the result only if the labels arrived in canonical form. Other labels must be sorted in every
+                // request, which a cache hit would skip.
                 if isCanonical { learned.append((sent[row], fate)) }
                 try Self.checkSize(of: scratch, maximumSize)
             }

@@ -30,7 +30,7 @@ struct WritePreparation {
     var isFromClient = true
     /// The HA replica that the request comes from; nil if there is none.
     var claim: HAClaim?
-    /// The label that is different for each HA replica and is not stored.
+    /// The name of the HA replica label, which is removed from each series.
     var droppedLabel: [UInt8] = []
     /// Samples up to this time are dropped because another HA replica has delivered them; nil if none are dropped.
     var supersededTime: Int64?
@@ -70,8 +70,10 @@ struct WritePreparation {
     /// Moves the rows that may be stored into the columns, and counts the others.
     ///
     /// - Parameters:
-    ///   - masks: The entries in ``KnownSeries`` of the fingerprints that ``fingerprint(_:)`` has computed.
-    ///   - lookUp: Finds the entry of one more fingerprint.
+    ///   - masks: For each fingerprint that ``fingerprint(_:)`` has computed, its slot mask from ``KnownSeries``; 0 if
+    ///     the series is not cached.
+    ///   - lookUp: Returns the slot mask of a fingerprint that has changed because the row's labels were made
+    ///     canonical.
     /// - Throws: ``WireError`` if the label bytes of a row are invalid: the request is malformed.
     mutating func run(
         on scratch: WriteScratch,

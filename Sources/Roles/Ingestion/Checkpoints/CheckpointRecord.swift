@@ -6,7 +6,7 @@ internal import MetricsModel
 ///
 /// Each `tenant` record is followed by the records with that tenant's series.
 enum CheckpointRecord {
-    /// The first record: where the replay of the log continues.
+    /// The first record, with the log position at which the replay begins and the highest cut ID so far.
     case begin(start: LogPosition, newestCut: UInt64)
     case tenant(CopiedTenant)
     /// Labels of the series that follow; `copy` is what `Head.restoreLabels` reads.

@@ -63,8 +63,10 @@ struct CheckpointRestore {
 
     /// Whether the tenant's log was trimmed after `copy` was made, so that the copy is out of date.
     ///
-    /// - Throws: If the copy is out of date and the tenant cannot be rebuilt from the log either. That is the case if
-    ///   the replay, which begins at the checkpoint's start, would skip samples that the tenant still needs.
+    /// ``TenantTrim`` explains trimming.
+    ///
+    /// - Throws: An error if the copy is out of date and the tenant cannot be rebuilt from the log either. That is the
+    ///   case if the replay, which begins at the checkpoint's start, would skip samples that the tenant still needs.
     private func isTrimmed(_ copy: CopiedTenant) throws -> Bool {
         guard let trim = trims[copy.tenant], copy.position.segment < trim.rest else { return false }
         guard let start, start.segment < trim.samples else {

@@ -156,7 +156,8 @@ struct CheckpointCopy: Sendable {
     }
 
     private mutating func copySlice() throws -> Bool {
-        // No record of the tenant can be appended while its lock is held.
+        // While the tenant's lock is held, no record of the tenant can be appended to the log. So the slice includes
+        // exactly the tenant's records up to the current end of the log.
         let records = try tenant.state.withReadLock { state -> [[UInt8]]? in
             guard state.head.cutState == cutState, !state.isForgotten else { return nil }
             let (added, isWhole) = state.head.copyLabels(

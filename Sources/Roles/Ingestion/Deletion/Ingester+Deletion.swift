@@ -27,8 +27,8 @@ extension Ingester {
         if let head = heads.existing(tenant) {
             let rules = try await deletionSource.withLock { $0 }?.pending(of: tenant)
             let report = await flusher.flush([head], isUrgent: true) { _, _ in
-                // Start a new log segment while the head is locked, so that this flush stores all of the tenant's
-                // samples in the older segments.
+                // Start a new log segment while the head is locked. Then this flush stores every sample that the tenant
+                // has in the older segments.
                 log.rotate()
                 return .max
             }

@@ -27,12 +27,13 @@ extension Ingester {
                     let series = state.head.emptySeries(in: slice)
                         .filter { isMeant($0, state.head) }.map { state.head.fingerprint(of: $0) }
                     guard !series.isEmpty else { return }
-                    // Start a new log segment, so that the current segment does not refer to the removed series. One
-                    // rotation is enough for all slices: a series that is written to the new segment has samples, and
-                    // so is not removed. No flush can take these samples away meanwhile.
+                    // Start a new log segment, so that the current segment does not refer to the removed series. The
+                    // log might never rotate by itself, because a large segment is not rotated if it consists mostly of
+                    // series definitions.
                     //
-                    // The log might never rotate by itself, because a large segment is not rotated if it consists
-                    // mostly of series definitions.
+                    // One rotation is enough for all slices. A series that is written to the new segment has samples,
+                    // and so is not removed. No flush can take these samples away meanwhile, because this code holds
+                    // the flush gate.
                     if isFirst { log.rotate() }
                     isFirst = false
                     remove(LoggedRemoval(series: series), of: tenant.tenant, from: &state)

@@ -39,7 +39,8 @@ extension CutPublisher {
 
     /// The number of digests that a flush may read from existing blocks, per series that it has to store.
     ///
-    /// A digest has 32 bytes, so reading this many transfers about as many bytes as storing the series again.
+    /// A digest has 32 bytes, so reading this number of digests transfers about as many bytes as storing one series
+    /// again.
     private static let digestsPerSeries = 16
     /// The number of digests that may be read in addition to the per-series allowance.
     private static let digestsPerFlush = 1 << 18

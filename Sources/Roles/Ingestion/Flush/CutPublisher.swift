@@ -13,7 +13,8 @@ final class CutPublisher: Sendable {
     let workers: any WorkerPool
     let metrics: IngestionMetrics
     private let ledger: MemoryLedger
-    /// The deletion number that new blocks are marked with; see ``NewBlock/deletionsSeen``.
+    /// The number of the newest deletion request that must not be applied to new blocks; see
+    /// ``NewBlock/deletionsSeen``.
     let deletionsSeen = Mutex<Int64?>(nil)
 
     init(

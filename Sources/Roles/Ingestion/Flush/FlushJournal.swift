@@ -16,8 +16,9 @@ struct FlushJournal {
         var record: BlockRecord
         /// Whether the archive has a copy of the block's bytes.
         var isKept: Bool
-        /// The database term (one run of the database server) in which the block is known to have been stored; nil if
-        /// there is no such term.
+        /// The database term in which the block is known to have been stored; nil if there is no such term.
+        ///
+        /// A term is one run of the database server.
         var term: String?
     }
 
@@ -120,8 +121,9 @@ struct FlushJournal {
     mutating func goBack(to terms: [String: Int64]) {
         notes.receipts = Array(notes.receipts.prefix { $0.mark.isReached(by: terms) })
         notes.traces = notes.traces.compactMap { trace in
-            // Drop a trace if the database has reached none of its receipts. If the database has reached some of them,
-            // keep the trace and lower its mark, because its earlier blocks may have survived.
+            // A trace covers several blocks, whose receipts range from `firstProgress` to the trace's mark. Drop the
+            // trace if the database has reached none of these receipts. Otherwise keep the trace and lower its mark to
+            // the database's progress, because the earlier blocks may have survived.
             guard let reached = terms[trace.mark.term], reached >= trace.firstProgress else {
                 return nil
             }
@@ -186,7 +188,10 @@ struct FlushJournal {
         deletions.filter { one in !notes.deletions.contains { Self.isSame($0, one) } }
     }
 
-    /// Merges losses into the shortest list that covers at least the same tenants and times.
+    /// Merges losses into at most one for each tenant, so that the result covers at least the same tenants and times.
+    ///
+    /// If there are too many tenants, or if any loss applies to all tenants, the result is a single loss for all
+    /// tenants.
     static func united(_ losses: [DataLoss]) -> [DataLoss] {
         var ranges: [TenantID?: TimeRange] = [:]
         for loss in losses {

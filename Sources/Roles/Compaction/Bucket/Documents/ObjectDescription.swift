@@ -43,7 +43,8 @@ struct ObjectDescription: BucketDocument, Equatable {
     var json: JSON { ["tenant": tenant.name, "level": level, "seenDeletions": seenDeletions] }
 }
 
-/// A document that says that an object's samples are in other objects, or were deleted or have expired.
+/// A document that marks an object as retired: the object's samples are in other objects, were deleted, or have
+/// expired.
 struct RetirementMark: BucketDocument, Equatable {
     /// The keys of the objects that covered the marked object's time range when it was retired.
     let successors: [String]

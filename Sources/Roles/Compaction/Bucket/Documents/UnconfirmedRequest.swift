@@ -10,10 +10,10 @@ struct UnconfirmedRequest: BucketDocument, Sendable, CustomStringConvertible {
     let deletion: SeriesDeletion
     /// Whether a restore has brought the deleted series back.
     let isUndone: Bool
-    /// The term of the database that owned the bucket when the request was made.
+    /// The term of the owning database at the time of the request.
     ///
-    /// A term is one run of one database server. If that term still owns the bucket, the request came from a copy of
-    /// the database.
+    /// A term is one run of one database server. If the owner is later still in this term, no restart or failover has
+    /// happened, so the database that made the request was only a copy.
     let ownerTerm: String
 
     init(_ deletion: SeriesDeletion, isUndone: Bool, in state: BucketState) {

@@ -78,7 +78,7 @@ package struct BucketOwner: Sendable {
         }
     }
 
-    /// Switches the database to the given object keys, and makes it the successor of the database that owns these keys.
+    /// Switches this database to the store (key prefix) of `keys`, and makes it the next owner of that store's objects.
     func succeed(to keys: ObjectKeys) async throws {
         var state = try await bucket.catalog.state()
         var ownership = Ownership(keys.store == state.keys.store ? state.ownership : "")

@@ -43,7 +43,8 @@ struct OwnerMark: BucketDocument, Equatable, Sendable {
     /// The number of milliseconds without a renewal after which the mark's owner counts as gone.
     var silence: Int64 { max(30_000, 4 * interval) }
 
-    /// The maximum number of renewals of the mark that a standby database may have missed.
+    /// The maximum number of renewals of this mark that a database may have missed and still become the owner after a
+    /// failover.
     ///
     /// It is the number of renewals in 15 minutes, but at least 3.
     var toleratedLag: Int64 { max(3, 900_000 / max(1, interval)) }

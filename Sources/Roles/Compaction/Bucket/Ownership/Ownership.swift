@@ -5,9 +5,11 @@ internal import JSONCoding
 ///
 /// A restored dump or a copied file has a different identity, so it is recognised as a copy. A promoted standby,
 /// however, looks the same as a disk snapshot that runs beside the original. So in each new term (each new run of its
-/// server), a database first watches the owner mark, and claims the bucket only if nobody renews the mark. The wait is
-/// skipped if a process that was connected to the former owner has reconnected to this database, because running
-/// processes switch to a promoted standby but never to a snapshot.
+/// server), a database first watches the owner mark, and claims the bucket only if nobody renews the mark.
+///
+/// The wait is skipped if a process that was connected to the former owner has reconnected to this database. Running
+/// processes switch to a promoted standby but never to a snapshot, so the reconnection shows that this database is not
+/// a copy.
 struct Ownership: Equatable, Sendable {
     /// The owner mark that a database found in a new term, and is watching to see whether anyone still renews it.
     struct Watch: Equatable, Sendable {

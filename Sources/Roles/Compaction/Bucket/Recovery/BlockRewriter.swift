@@ -5,7 +5,8 @@ internal import MetricsModel
 struct BlockRewriter {
     let recovery: CatalogRecovery
 
-    /// Rewrites a block without deleted samples, and calls `replace` to make the new blocks live.
+    /// Rewrites a block without the samples that the requests in `unseen` delete, and calls `replace` to make the new
+    /// blocks live.
     ///
     /// - Returns: The new blocks; nil if no sample of the block is deleted.
     func stage(

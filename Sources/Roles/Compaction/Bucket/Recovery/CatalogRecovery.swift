@@ -171,9 +171,11 @@ package struct CatalogRecovery: Sendable {
 
     /// Revokes the retirement marks of the objects that are live or were just added to the catalog.
     ///
-    /// The successors that these marks name may lack samples, and the next recovery would skip an object that is still
-    /// marked. The bucket may not allow deleting a mark. So each mark is overwritten with a mark that names the object
-    /// as its own successor.
+    /// The next recovery would skip an object that is still marked, although the successors that its mark names may
+    /// lack some of its samples.
+    ///
+    /// The bucket may not allow deleting a mark. So each mark is overwritten with a mark that names the object as its
+    /// own successor.
     private func revokeMarks(of keys: [String], entered: Set<ByteString>) async throws {
         for key in keys where try await entered.contains(ByteString(key)) ? true : isLive(key) {
             let mark = RetirementMark(successors: [key])

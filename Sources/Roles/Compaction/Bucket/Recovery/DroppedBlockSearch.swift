@@ -3,14 +3,15 @@ internal import MetricsModel
 
 /// Finds the objects that may still have the samples of blocks that an operator has dropped.
 ///
-/// The catalog or a retirement mark may call such an object obsolete only because the dropped block had the same
-/// samples. So the search trusts neither, and returns each intact object that belongs to the same tenant and overlaps
-/// the dropped block in time.
+/// An object may have become obsolete only because its samples were also in a block that was dropped later. So the
+/// search ignores whether the catalog or a retirement mark calls an object obsolete. It returns each intact object that
+/// is not live, belongs to the dropped block's tenant, and overlaps that block in time.
 struct DroppedBlockSearch {
     private let recovery: CatalogRecovery
     private let losses: [DataLoss]
 
-    /// Returns nil if there is nothing to search for, because no dropped block has an unacknowledged loss.
+    /// Returns nil if there is nothing to search for, because no unacknowledged data loss was caused by a dropped
+    /// block.
     init?(_ recovery: CatalogRecovery) async throws {
         self.recovery = recovery
         losses = try await recovery.store.unacknowledgedLosses().filter {

@@ -11,7 +11,7 @@ struct RecoveredDeletions: Sendable {
         let isKnown: Bool
         /// Whether this database made the request, before or after a restore.
         ///
-        /// Only such a request applies to the blocks that are already in the catalog.
+        /// A request that another database made does not apply to the blocks that are already in the catalog.
         let isOwn: Bool
         /// Whether this recovery undoes the deletion, and so restores the deleted series.
         let isUndone: Bool
@@ -96,10 +96,11 @@ struct RecoveredDeletions: Sendable {
         }
     }
 
-    /// The requests to apply before a block is added to the catalog, and the block's resulting `deletionsSeen`.
+    /// Returns the requests to apply before a block is added to the catalog, and the block's resulting `deletionsSeen`.
     ///
-    /// - Parameter stored: All requests of the tenant in the database. Pending requests are not returned, because
-    ///   queries and the compactor apply them anyway.
+    /// Requests that are pending in the database are not returned, because queries and the compactor apply them anyway.
+    ///
+    /// - Parameter stored: All requests of the tenant in the database.
     func toApply(
         to found: FoundBlock,
         stored: [SeriesDeletion]

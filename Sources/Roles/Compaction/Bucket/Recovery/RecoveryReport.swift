@@ -18,7 +18,8 @@ package struct RecoveryOptions: Sendable {
         case none
         /// The objects of a database that no longer exists.
         ///
-        /// They are added only if there is exactly one such database, and this database has lost no blocks itself.
+        /// The objects are added only if the bucket has objects of exactly one such database, and the catalog lacks no
+        /// blocks of this database's own store.
         case predecessor
         case store(String)
     }
@@ -65,7 +66,7 @@ package struct RecoveryReport: Sendable, Equatable {
     /// One line for each object that could not be added to the catalog, up to a hundred.
     package var failures: [String] = []
     package var failedCount = 0
-    /// How many of the failed objects the database has refused; they may be intact.
+    /// The number of failed objects that the database has refused to add to the catalog; these objects may be intact.
     package var refusedCount = 0
     /// The database's right to the bucket afterwards; nil if the bucket is only read or the claim failed.
     package var right: BucketRight?

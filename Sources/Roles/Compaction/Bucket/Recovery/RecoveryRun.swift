@@ -9,7 +9,7 @@ struct RecoveryRun {
     private(set) var report: RecoveryReport
     /// The blocks that this run has added to the catalog, whole or without their deleted samples.
     private var entered: Set<BlockID> = []
-    /// The keys of the objects with retirement marks that this run has added to the catalog.
+    /// The keys of the objects that this run has added to the catalog although they have retirement marks.
     private(set) var enteredMarked: Set<ByteString> = []
     /// The blocks of the catalog that this run has retired, or that a dry run would have retired.
     private(set) var retired: Set<BlockID> = []
@@ -48,7 +48,8 @@ struct RecoveryRun {
         report.deletionCount = lacking.count
         let repeated = lacking.filter(\.isRepeated)
         var notice = RepeatedDeletionNotice(recovery)
-        // Announce the losses of all tenants first, so that the recovery does not wait once for each tenant.
+        // Announce the possible data losses of all tenants first. An announcement waits until queries warn of the
+        // losses, and this way the recovery does not wait once for each tenant.
         try await notice.announce(repeated.map(\.deletion))
         for (tenant, own) in Dictionary(grouping: repeated.map(\.deletion), by: \.tenant)
             .sorted(by: { $0.key < $1.key })
@@ -146,8 +147,8 @@ struct RecoveryRun {
         let isNew = marks.successors(of: key).contains {
             ObjectKeys.block(in: $0).map { entered.contains($0.id) } ?? false
         }
-        // Do not retire a block that this run has added, because the block may be its own successor. That happens if it
-        // was moved back to the database, and later into a new object.
+        // Do not retire a block that this run has added, because the block may be its own successor. That happens if
+        // the block was moved back to the database, and was later moved to the bucket again as a new object.
         guard isNew, !entered.contains(block.id), try await isReplaced(key),
             try await !unseen(by: block).contains(where: \.isUndone)
         else { return }
@@ -299,7 +300,8 @@ struct RecoveryRun {
         try await bucket.catalog.enter(found.block, isDescribed: isRight, insteadOf: lostKey)
     }
 
-    /// Whether the catalog's object for the block is lost, or has more deletions left to apply than the found object.
+    /// Whether the object of the catalog's block `same` is lost, or has more deletions left to apply than the object in
+    /// `found`.
     private func isOutdated(_ same: BlockRecord, by found: FoundBlock) async throws -> Bool {
         guard let key = same.objectKey else { return false }
         guard try await bucket.objects.has(key, size: same.size) else { return true }

@@ -11,7 +11,7 @@ struct RepeatedDeletionNotice {
     /// Records the possible losses from reapplying deletions, and waits until queries warn of these losses.
     ///
     /// A loss is recorded for each deletion that overlaps blocks stored after the deletion was requested. The wait also
-    /// covers losses that an interrupted recovery recorded, because it may have done so only a moment ago.
+    /// covers the losses that an interrupted recovery recorded, because queriers may not have read those losses yet.
     mutating func announce(_ deletions: [SeriesDeletion]) async throws {
         guard !recovery.options.isDryRun, !deletions.isEmpty else { return }
         for deletion in deletions { try await recovery.bucket.catalog.noteRepeating(deletion) }

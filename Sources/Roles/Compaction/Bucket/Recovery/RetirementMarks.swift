@@ -12,7 +12,7 @@ struct RetirementMarks: Sendable {
 
     /// The successors of each object, for the objects whose marks are intact and complete.
     ///
-    /// A mark that lists the maximum number of successors may have omitted one, and that one could be damaged. So an
+    /// A mark that lists the maximum number of successors may omit further successors, which could be damaged. So an
     /// object with such a mark counts as having no mark.
     private let marks: [ByteString: [String]]
     private let allSuccessors: Set<ByteString>
@@ -46,6 +46,8 @@ struct RetirementMarks: Sendable {
         return try await isCovered(key, path: [], &covered, isUsable)
     }
 
+    /// Whether every path along the marks from `key` ends at a usable object that has no mark.
+    ///
     /// - Parameters:
     ///   - path: The objects whose marks have led to `key`. Marks can form a cycle, because a restored catalog may keep
     ///     a block and retire its successor.

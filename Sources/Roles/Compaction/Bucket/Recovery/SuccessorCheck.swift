@@ -24,8 +24,9 @@ struct SuccessorCheck {
         verified.insert(key)
     }
 
-    /// Whether an object is intact but unknown to the catalog, so that it stays in the bucket until a recovery adds it
-    /// to the catalog.
+    /// Whether an object is intact and unknown to the catalog.
+    ///
+    /// Such an object stays in the bucket until a recovery adds it to the catalog.
     mutating func willBeEntered(_ key: String) async throws -> Bool {
         if verified.contains(ByteString(key)) { return true }
         do {

@@ -34,7 +34,8 @@ struct BucketListing {
     private var token: String?
     /// The prefixes that are left to list, beginning with the current one.
     private var prefixes: ArraySlice<String> = [""]
-    /// The keys of the pointer objects that can be skipped, because the blocks in their folders were listed already.
+    /// The keys of the pointer objects that can be skipped, because the listing has already returned the blocks in the
+    /// folders that these objects point to.
     ///
     /// A pointer object names a folder that some services omit from a listing of the whole bucket; see
     /// ``ObjectKeys/pointer(to:)``.

@@ -65,16 +65,18 @@ package struct BucketSweep: Sendable {
         if state.awaitsFirstSweep || mayHaveMetNeighbour(state) { return true }
         guard !bucket.settings.isReadOnly else { return false }
         if bucket.settings.isSweepDue(state) { return true }
-        // Sweep again once the database has become the owner, because only the owner's sweeps remove objects. Otherwise
-        // a database that restarts every day would never remove any.
+        // Sweep again once the database has become the owner, because only the owner's sweeps remove objects. The first
+        // sweep after a restart may run before the database owns the bucket again. Without a second sweep, a database
+        // that restarts every day would never remove an object.
         return try await state.isSweptByOwner
             ? false : BucketOwner(bucket).right(in: state) == .owner
     }
 
-    /// Whether the last sweep found unknown objects, but ran too soon after this database's creation to tell whose they
-    /// are.
+    /// Whether the last sweep found unknown objects, but ran too soon after this database's creation to tell which
+    /// database they belong to.
     ///
-    /// They may belong to a lost database, or to a running one that uses the same bucket prefix.
+    /// The objects may belong to a lost database, or to a neighbour: a running database that uses the same bucket
+    /// prefix.
     private func mayHaveMetNeighbour(_ state: BucketState) -> Bool {
         guard state.unknownCount > 0, let age = state.sweepBeganAge else { return false }
         let mark = OwnerMark(state, interval: Int64(bucket.interval / .milliseconds(1)))
@@ -172,10 +174,10 @@ package struct BucketSweep: Sendable {
         }
     }
 
-    /// Removes the requests to delete series or to undo a deletion that are unconfirmed and no longer needed.
+    /// Removes from the bucket the unconfirmed requests that are no longer needed.
     ///
-    /// An ``UnconfirmedRequest`` is not needed if it came from a copy of the database, or if the bucket already records
-    /// its outcome.
+    /// An ``UnconfirmedRequest`` asks to delete series or to undo a deletion. It is not needed if it came from a copy
+    /// of the database, or if the bucket already records its outcome.
     private func removeSettledRequests(_ survey: BucketSurvey, _ state: BucketState) async throws {
         let listed = survey.unconfirmed.filter { state.keys.owns(store: $0.store) }
         guard !listed.isEmpty else { return }
@@ -185,9 +187,9 @@ package struct BucketSweep: Sendable {
             try await catalog.deletions(of: nil, overlapping: .all).map { ByteString($0.name) }
         )
         settled.formIntersection(survey.deletions.map { ByteString($0.name) })
-        // Keep the requests while descriptions are missing or objects are unknown. The bucket has no document that
-        // records the undoing of a deletion. A recovery can infer it only from the descriptions of the blocks and from
-        // the absence of retirement marks.
+        // Keep the requests while descriptions are missing or objects are unknown. Once a request to undo a deletion is
+        // removed, no document in the bucket records the undoing. A recovery can then infer the undoing only from the
+        // descriptions of the blocks and from the absence of retirement marks.
         if try await !catalog.undescribedBlocks(limit: 1).isEmpty || survey.own.count > 0 {
             settled = []
         }

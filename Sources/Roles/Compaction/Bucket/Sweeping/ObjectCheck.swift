@@ -11,8 +11,9 @@ package struct ObjectCheck: Sendable {
 
     /// Checks the objects that are due.
     ///
-    /// A round reads at most about twice as many bytes as an average round needs to read. This spreads out the checks
-    /// when many objects are due at once, as after an import.
+    /// One call reads at most about twice the number of bytes that an average call must read to cover all objects
+    /// within ``MovingSettings/checkingTime``. This spreads out the checks when many objects are due at once, as after
+    /// an import.
     ///
     /// - Throws: `StoreError`, `ObjectStoreError`, `BlockElsewhere`.
     package func checkDueObjects() async throws -> [Damage] {
