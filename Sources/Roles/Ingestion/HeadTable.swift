@@ -12,7 +12,8 @@ final class HeadTable: Sendable {
     private let now: @Sendable () -> Int64
     private let ledger: MemoryLedger
     private let isTemporary: Bool
-    /// This ingester's share of all series, for limits on the whole cluster.
+    /// The share of each tenant's series that this ingester holds, which is used to convert cluster-wide limits into
+    /// local limits.
     let ringShare = Mutex(RingShare())
     private let state = Mutex(State())
 
@@ -22,7 +23,8 @@ final class HeadTable: Sendable {
         var isClosed = false
         /// Timestamp of the newest sample in any head that was removed, in milliseconds.
         var newestForgotten = Int64.min
-        /// The value of ``flushedAt(of:)`` for heads that were removed, and for earlier runs.
+        /// The latest uptime in milliseconds at which a removed head, or an earlier run of the ingester, may have
+        /// flushed samples; see ``flushedAt(of:)``.
         var flushedAt = Int64.min
     }
 

@@ -23,8 +23,8 @@ extension Ingester {
 
     /// The earliest time for which this ingester may hold samples that are not yet stored in a block.
     ///
-    /// The time is in milliseconds since the Unix epoch, and is nil if all samples are stored. For a late sample, the
-    /// time of arrival matters rather than the timestamp, because the sample could not be stored before it arrived.
+    /// The time is in milliseconds since the Unix epoch, and is nil if all samples are stored. A sample that arrives
+    /// late counts from its arrival instead of its timestamp, because it could not have been stored any earlier.
     public var unstoredSince: Int64? {
         heads.unordered.compactMap { head in
             head.state.withReadLock { state in

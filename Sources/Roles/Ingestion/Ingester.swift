@@ -25,7 +25,7 @@ public final class Ingester: IngesterClient {
     let ledger: MemoryLedger
     let marks: MemoryMarks
     let labelAnswers: LabelAnswers
-    /// See ``exchangeSenders(_:of:)``.
+    /// The most recently reported client that writes each series; see ``exchangeSenders(_:of:)``.
     let senders: ShardedCache<Fingerprint, String>
     /// See ``setSeenRing(instances:departure:)``.
     let seenRing = Mutex((instances: Set<ByteString>(), departure: Int64.min))
@@ -92,7 +92,8 @@ public final class Ingester: IngesterClient {
 
     /// Changes whether the ingester accepts writes and reads.
     ///
-    /// Samples that are in a head by then can still be read, and later flushes include them.
+    /// If the ingester stops accepting writes, the samples that are already in a head can still be read, and later
+    /// flushes include them.
     public func setLife(_ life: MemberLife) {
         // Act as if all tenants had just been flushed, because the previous run may have flushed just before it ended.
         // Responses then tell queriers not to rely on their cached list of blocks.
@@ -113,14 +114,15 @@ public final class Ingester: IngesterClient {
     /// Call it before the first read. By default nothing is known about these samples.
     public func setPast(_ past: StoredPast) { storedBefore.withLock { $0 = past } }
 
-    /// Sets this ingester's share of all series, for limits on the whole cluster.
+    /// Sets the share of each tenant's series that this ingester holds, which is used to convert cluster-wide limits
+    /// into local limits.
     public func setRingShare(_ share: RingShare) { heads.ringShare.withLock { $0 = share } }
 
-    /// Sets what this ingester knows of the ring, for queriers that cannot read it.
+    /// Sets what this ingester knows of the ring, for queriers that cannot read the ring themselves.
     ///
     /// - Parameters:
     ///   - instances: The ingesters that may hold samples.
-    ///   - departure: See `ReadSet.knownSince`.
+    ///   - departure: The latest time at which a former member may have left the ring; see `ReadSet.knownSince`.
     package func setSeenRing(instances: [String], departure: Int64) {
         seenRing.withLock { $0 = (Set(instances.map { ByteString($0) }), departure) }
     }
@@ -221,8 +223,8 @@ public final class Ingester: IngesterClient {
         let batch = append.batch
         return try tenant.state.withLock { state throws(IngesterError) in
             guard !state.isForgotten else { return false }
-            // Check the state again under the lock. A flush that begins after a state change takes this lock later, so
-            // it includes all accepted samples.
+            // Check again under the head's lock that the ingester accepts writes. A flush that begins after writes were
+            // stopped then gets the lock only after the last accepted write, and so includes all accepted samples.
             let life = life
             guard life.takesWrites else { throw .notAcceptingWrites(state: life.name) }
             // Check the log under the lock too, so that no sample is added between the flush in `recoverLog` and the
@@ -246,7 +248,8 @@ public final class Ingester: IngesterClient {
             if append.isFinished, !batch.exemplarEnds.isEmpty || !batch.metadata.isEmpty {
                 ticket = appendExemplars(of: &append, to: &state)
             }
-            // Log duplicates too: their first copy may not be durable yet, so the response has to wait for a sync.
+            // Log a slice even if it has only duplicate samples. The original samples may not be durable yet, so the
+            // response has to wait for a sync.
             if append.stored.count + append.duplicates > 0 {
                 state.recent.note(
                     append.stored.count,
@@ -303,7 +306,8 @@ public final class Ingester: IngesterClient {
 
 /// Wraps the closures, because a mutex must not hold a closure directly.
 ///
-/// Each access would wrap such a closure in another thunk, until calling it overflows the stack.
+/// If a mutex held a closure directly, each access would wrap the closure in another thunk, and calling it would
+/// eventually overflow the stack.
 private struct Callbacks {
     var compareStamp: @Sendable (Int64) -> Int64 = { _ in 0 }
     var onMissedWrites: @Sendable (String) -> Void = { _ in }

@@ -66,14 +66,14 @@ final class IngesterLog: Sendable {
         }
     }
 
-    /// Appends the record of a cut twice.
+    /// Appends two copies of a record that begins or finishes a cut, or that rewrites metadata.
     ///
-    /// If one copy is damaged, the other still prevents samples from being stored again. Reading both copies has the
-    /// same effect as reading one.
+    /// If one copy of a cut's record is damaged, the other still prevents the cut's samples from being stored again.
+    /// Reading both copies has the same effect as reading one.
     ///
     /// Nothing is appended if the log has failed. Nothing is appended during the replay of the old log either, because
-    /// the record would be out of order. A missing record is harmless: after a crash, the cut's samples are replayed
-    /// and stored again.
+    /// the record would be out of order. A missing record of a cut is harmless: after a crash, the cut's samples are
+    /// replayed and stored again.
     ///
     /// - Returns: nil if the record was not appended.
     func note(_ record: [UInt8]) -> LogTicket? {

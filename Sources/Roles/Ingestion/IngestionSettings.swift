@@ -50,8 +50,10 @@ public struct IngestionSettings: Sendable {
     }
     /// How long after a write a distributor can still withdraw it, in milliseconds; see `docs/design/merging.md`.
     package var withdrawalTime: Int64 = 1000
-    /// Sleeps before a replica stores a cut with recent samples, so that distributors can still withdraw samples that
-    /// the other replicas refused.
+    /// Sleeps for the given duration.
+    ///
+    /// A flush calls this function before it stores a cut with recent samples, so that distributors can still withdraw
+    /// samples that the other replicas refused.
     package var pause: @Sendable (Duration) async -> Void = { _ in }
 
     public init() {}

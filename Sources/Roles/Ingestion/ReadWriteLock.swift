@@ -1,8 +1,8 @@
 internal import Glibc
 
-/// A value that one thread changes or several threads read at the same time.
+/// A lock that protects a value, and lets either one thread change the value or several threads read it.
 ///
-/// A waiting writer goes before readers that come later, so that readers cannot block it forever.
+/// A waiting writer goes before readers that come later, so that readers cannot block the writer forever.
 final class ReadWriteLock<Value: ~Copyable>: @unchecked Sendable {
     private let lock: UnsafeMutablePointer<pthread_rwlock_t>
     private let value: UnsafeMutablePointer<Value>

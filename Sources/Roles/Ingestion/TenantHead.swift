@@ -47,7 +47,8 @@ final class TenantHead: Sendable {
         var replayedCuts: Set<UInt64> = []
         /// Whether the head was removed from the table and accepts nothing any more.
         var isForgotten = false
-        /// Whether series are being removed in slices, each of which would interrupt a checkpoint.
+        /// Whether series are being removed in slices; a checkpoint waits until the removal has ended, because each
+        /// slice would interrupt the checkpoint.
         var isRemovingSeries = false
         var backoff = FlushBackoff()
         var recent = RecentSamples()

@@ -171,9 +171,9 @@ public final class Querier: Sendable {
         _ read: TenantRead
     ) async throws -> PlanTree {
         var tree = plan.tree
-        // Lift the label size limit if the access token hides some series. If a block's labels exceed the limit, the
-        // estimate skips these labels and counts all series of the matching metrics. That count would include the
-        // hidden series.
+        // Do not limit the size of the labels that are read if the access token hides some series. With a limit, the
+        // estimate would skip the labels of a block that exceeds it, and would count all series of the matching
+        // metrics. That count would include the hidden series.
         let limit =
             read.tenants.visible.isEmpty ? admission.settings.maximumEstimateLabelSize : .max
         for selector in plan.selectors {
@@ -204,7 +204,7 @@ public final class Querier: Sendable {
         gate.register.costs(where: isShown)
     }
 
-    /// Runs long work on a response, such as encoding it, in the time slices of the tenant.
+    /// Runs long work on a response, such as encoding it, and charges the time to the tenant's share of the scheduler.
     ///
     /// - Parameter work: Must call `check` often. `check` yields to other queries, and throws after the query timeout
     ///   or if the caller was cancelled.

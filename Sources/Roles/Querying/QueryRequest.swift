@@ -13,7 +13,7 @@ public struct QueryRequest: Sendable {
     public var timeout: Int64?
     public var lookbackDelta: Int64?
     public var features: QueryFeatures
-    /// Whether samples are also counted per step.
+    /// Whether the query's statistics include the number of samples for each step, in addition to the total.
     public var countsSteps: Bool
     /// Whether the work of each node of the query plan and of each fetch is recorded in a trace.
     public var isTraced: Bool

@@ -60,7 +60,7 @@ public struct QueryingSettings: Sendable {
     /// Waits until the ring may be used after a database failover; see `StoreFollower.awaitCheck(sleep:)`.
     package var awaitStoreCheck: @Sendable () async throws -> Void = {}
 
-    /// The preferred zone of the ingesters that are asked to send samples; empty for no preference.
+    /// The zone whose ingesters are asked for samples in preference to others; empty for no preference.
     package var zone = ""
     /// How long the catalog's blocks and deletions are cached; zero if each query reads them.
     package var catalogCacheTime = Duration.zero
@@ -72,7 +72,8 @@ public struct QueryingSettings: Sendable {
     ///
     /// With fewer series, the query reads samples as usual.
     package var fewestCounted = 10_000
-    /// The age from which samples may be in a bucket, where each read takes tens of milliseconds; nil without a bucket.
+    /// The age in milliseconds from which samples may have been moved to a bucket, where each read takes tens of
+    /// milliseconds; nil without a bucket.
     package var bucketAge: Int64?
     /// Returns a warning if the catalog may lack blocks or deletions, because it was not compared with the bucket yet.
     package var bucketDoubt: @Sendable () async -> String? = { nil }

@@ -72,9 +72,9 @@ public final class FlushKeeper: BlockStore {
 
     /// The maximum number of blocks in one request to the catalog.
     private static let pageSize = 1000
-    /// How many lost blocks are stored again between two notices.
+    /// The number of lost blocks that are stored again between two calls of `noteWentBack()`.
     ///
-    /// A notice tells other processes that the recovery is still running.
+    /// Each call restarts the time for which queries wait for the recovery.
     private static let blocksPerNotice = 8
     /// The overlap in milliseconds between successive reads of deletion requests, needed because a request may be
     /// committed late.
@@ -162,8 +162,9 @@ public final class FlushKeeper: BlockStore {
     /// Whether this ingester has completed its check in `term`, and restored all lost data that it could.
     public func hasChecked(_ term: String) -> Bool { state.withLock { $0.checkedTerm == term } }
 
-    /// Notes that the archive may lack flushes, for example if the disk is an older copy; call it before the first
-    /// check.
+    /// Notes that the archive may lack some of the earlier flushes, for example because the disk is an older copy.
+    ///
+    /// Call this method before the first check.
     public func doubtPast() { state.withLock { $0.journal.doubtPast() } }
 
     /// Restores the blocks and deletion requests that the database has lost, and drops expired ones from the archive.
@@ -202,7 +203,8 @@ public final class FlushKeeper: BlockStore {
         }
         let (expired, completeSince) = state.withLock { state in
             state.journal.remember(deletions)
-            // Do not use the mark as a receipt for blocks that were just stored again, because it predates them.
+            // If blocks were just stored again, the mark predates them. A database that has reached the mark may then
+            // still lack these blocks, so the mark must not count as covering them.
             let isCovering = status.isMarkNew && doubtful.isEmpty
             let expired = state.journal.advance(
                 to: status.mark,
@@ -251,7 +253,7 @@ public final class FlushKeeper: BlockStore {
         state.withLock { $0.journal.goBack(to: terms) }
     }
 
-    /// Checks which of the blocks the database lacks, and stores these again.
+    /// Finds out which of the given blocks the database lacks, and stores the missing blocks again.
     ///
     /// - Parameter seen: The upper limit for the blocks' `deletionsSeen`. All deletion requests in this database with
     ///   higher numbers are applied to the blocks.
@@ -347,8 +349,8 @@ public final class FlushKeeper: BlockStore {
         }
     }
 
-    /// Marks the saved notes as incomplete, so that the next run knows that the disk has no record of some flushed
-    /// block.
+    /// Marks the saved notes as incomplete, which tells the ingester after a restart that a flushed block may be
+    /// missing from the archive.
     private func markNotesIncomplete() async {
         state.withLock { $0.saved.completeSince = nil }
         await useArchive { try $0.markNotesIncomplete() }

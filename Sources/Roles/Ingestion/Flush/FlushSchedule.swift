@@ -24,8 +24,8 @@ struct FlushSchedule {
 
     /// The delay of a tenant's flushes, from 0 up to `spread`.
     ///
-    /// The delay is the same on every ingester, because a replica compares its samples with the blocks that the other
-    /// replicas have stored shortly before.
+    /// The delay depends only on the tenant, so all ingesters flush a tenant at about the same time. This matters
+    /// because each replica soon afterwards compares its samples with the blocks that the other replicas have stored.
     static func offset(of tenant: TenantID, within spread: Int64) -> Int64 {
         guard spread > 0 else { return 0 }
         let none = UnsafeRawBufferPointer(start: nil, count: 0)

@@ -54,10 +54,10 @@ struct Flusher: Sendable {
         var takesAll = false
         /// The ticket of the cut's log record; nil if no new cut was logged.
         var ticket: LogTicket?
-        /// The uptime in milliseconds until which storing the cut must wait, because distributors may still withdraw
-        /// samples.
+        /// The uptime in milliseconds before which the cut must not be stored, because distributors may still withdraw
+        /// samples from it.
         ///
-        /// It is nil if no sample of the cut can be withdrawn any more.
+        /// The value is nil if no sample of the cut can be withdrawn any more.
         var heldUntil: Int64?
     }
 
@@ -124,7 +124,8 @@ struct Flusher: Sendable {
         _ tenant: TenantHead,
         before end: @Sendable (borrowing TenantHead.State, Int64) -> Int64?
     ) async -> Begun {
-        // During a replay, the top bit keeps the cut ID distinct from all IDs in the log, whatever the clock says.
+        // During a replay, the unread part of the log may hold any cut ID, even one that is ahead of the clock. Set the
+        // top bit, so that the new ID differs from the IDs in the log.
         let id = journal.life.takesReads ? journal.nextCut() : journal.nextCut() | 1 << 63
         let now = now()
         let isReplayed = journal.life.takesReads

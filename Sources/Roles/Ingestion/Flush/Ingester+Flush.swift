@@ -26,8 +26,8 @@ extension Ingester {
     /// the age is not known.
     public var unstoredAge: Int64? {
         guard life.takesReads else { return nil }
-        // Read the time before listing the heads. A head that is created too late to be listed then has no samples that
-        // arrived before this time.
+        // Read the time before listing the heads. If a head is created too late to be listed, all its samples arrive
+        // after this time.
         let now = now()
         let oldest = heads.unordered.map { $0.state.withReadLock { $0.storedThrough } }.min() ?? now
         guard oldest > .min else { return nil }

@@ -75,7 +75,8 @@ final class LogTrimmer: Sendable {
     /// Makes later replays skip a tenant's obsolete records in segments that other tenants still need; see
     /// ``TenantTrim``.
     ///
-    /// When it returns, all earlier records are on stable storage, in every sync mode.
+    /// When this method returns, all records that were appended before the call are on stable storage, whatever the
+    /// log's sync mode is.
     func trim(_ tenant: TenantID) async throws {
         // The gate keeps heads from being removed meanwhile.
         try await gate.exclusively {
@@ -98,7 +99,8 @@ final class LogTrimmer: Sendable {
 
     /// Starts a new log segment, and writes the tenant's exemplars and metadata to it again.
     ///
-    /// - Returns: The first segments that a replay of the tenant still needs.
+    /// - Returns: The oldest segment that a replay needs for the tenant's samples, and the oldest that it needs for the
+    ///   tenant's exemplars and metadata.
     private func beginSegment(for tenant: TenantHead) -> TenantTrim {
         tenant.state.withLock { state in
             log.rotate()

@@ -79,7 +79,8 @@ struct WindowWriter {
         _ samples: SampleColumns
     ) {
         let exemplars = takeExemplars(of: fingerprint, near: samples)
-        // Values that do not compress exist as three copies in memory while the block is being finalized.
+        // Estimate the memory for the series. The estimate allows for sample values that do not compress, which are
+        // held in memory three times while the block is being finalized.
         memory += 600 + 2 * labels.key.count + 12 * samples.timestamps.count
         noteNames(of: labels)
         let size = builder.size

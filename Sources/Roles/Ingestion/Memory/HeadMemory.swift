@@ -44,7 +44,8 @@ final class HeadMemory: Sendable {
 extension IngesterError {
     /// The error for a write or read that is refused for lack of memory.
     ///
-    /// - Parameter suffix: Text to append to the message if only a part of the request has to wait; it names that part.
+    /// - Parameter suffix: Text to add to the message, for example to say that only the new series of a write are
+    ///   refused.
     init(_ shortage: MemoryShortage, suffix: String = "") {
         let what =
             switch (shortage.use, shortage.refusal) {

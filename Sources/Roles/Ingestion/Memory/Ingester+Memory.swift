@@ -82,9 +82,11 @@ extension Ingester {
         return marks.largest(of: sizes).map { all[$0] }
     }
 
-    /// The divisors for successive early flushes: the first keeps half a window in memory, and the second an eighth.
+    /// The divisors of the block duration that give the time span of samples that each successive early flush keeps in
+    /// memory.
     ///
-    /// The last value, 0, means that the flush keeps nothing, not even samples with timestamps in the future.
+    /// The first flush keeps half a window, and the second an eighth. The last value, 0, means that the flush keeps
+    /// nothing, not even samples with timestamps in the future.
     private static let keptShares: [Int64] = [2, 8, 0]
 
     /// Stores the oldest samples of the largest tenants until memory is down to ``MemoryMarks/target``, everything is

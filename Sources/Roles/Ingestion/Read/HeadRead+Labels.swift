@@ -64,7 +64,9 @@ private struct HeadLabelList {
         return next == nil ? .finished : .more
     }
 
-    /// Sorts the strings and keeps only the first `count`; a short list is left unchanged, so that it can be cached.
+    /// Sorts the strings and keeps only the first `count`, if the list has grown large.
+    ///
+    /// A short list is left complete, so that it can be cached.
     mutating func keepFirst(_ count: Int) {
         guard size > HeadRead.sliceSize, strings.count / 2 > count else { return }
         strings = Array(strings.sortedByBytes().prefix(count))

@@ -174,7 +174,8 @@ struct HeadRead: Sendable {
         }
     }
 
-    /// The results of some slices of a search; nil if the search must start again.
+    /// Runs all slices of a search, or of one part of a search, and returns their results; nil if the search must start
+    /// again.
     private func collect<Found>(
         _ search: SeriesSearch,
         _ slice: (borrowing Head, inout SeriesSearch, _ limit: Int) -> [Found],

@@ -5,8 +5,8 @@ internal import MetricsModel
 extension Ingester {
     /// The series that have samples in the range, with their labels in columnar form, read directly from the head.
     ///
-    /// A series that is flushed meanwhile may be missing. It is then in a block, and blocks are read after ingesters
-    /// are asked.
+    /// A series that is flushed during the call may be missing from the result. The querier still finds the series,
+    /// because it reads the blocks after it has asked the ingesters.
     public func countedSeries(_ request: SelectRequest) async throws -> [CountedSeries] {
         guard let read = try await beginRead(request) else { return [] }
         let tally = try await read.run { head in

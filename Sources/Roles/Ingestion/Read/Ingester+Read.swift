@@ -124,7 +124,9 @@ extension Ingester {
         )
     }
 
-    /// A memory account for a response to another process; it releases its bytes when it is deallocated.
+    /// Creates the account that is charged for the memory of a response to another process.
+    ///
+    /// The account releases the charged bytes when it is deallocated.
     package func answerAccount(of tenant: TenantID) -> AnswerMemory.Account {
         let claim = ledger.claim(of: tenant, for: .queries)
         return { try claim.take(forAnswer: $0) }
@@ -151,7 +153,7 @@ extension Ingester {
 
 /// Information about the samples that earlier runs of the ingester have stored, and that are therefore only in blocks.
 public struct StoredPast: Sendable, Equatable {
-    /// Nothing is known of samples that were received before this time, in milliseconds since the Unix epoch.
+    /// The arrival time before which nothing is known about the stored samples, in milliseconds since the Unix epoch.
     public var unknownBefore: Int64
     /// The newest timestamp of the samples that were received from ``unknownBefore`` on, in milliseconds since the Unix
     /// epoch.

@@ -4,7 +4,7 @@ internal import HeadStorage
 internal import MetricsModel
 internal import Synchronization
 
-/// The older calls for reading samples, which convert the pages of ``Ingester/read(_:_:)``.
+/// Alternative calls for reading samples, which return the pages of ``Ingester/read(_:_:)`` in other forms.
 extension Ingester {
     public func select(_ request: SelectRequest) async throws -> [SelectedSeries] {
         // Deduplicate by fingerprint, because a series is returned twice if the search had to restart.
@@ -30,7 +30,7 @@ extension Ingester {
         _ take: @escaping @Sendable (PackedSeries) async throws -> Void
     ) async throws {
         guard let read = try await beginRead(request) else { return }
-        // Only the fingerprints are held; the samples of a series are read when it is reached.
+        // Collect only the fingerprints first. The loop below then reads the samples one slice at a time.
         let found = try await read.collect { head, search, limit in
             head.find(&search, limit: limit).map(\.fingerprint)
         } size: { _ in

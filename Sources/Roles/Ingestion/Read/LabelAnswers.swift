@@ -2,10 +2,10 @@ internal import HeadStorage
 internal import MetricsModel
 internal import Scheduling
 
-/// Caches the answers of heads for the values of a label, and for the names of all labels.
+/// Caches the lists of label names and of label values that were read from the heads.
 struct LabelAnswers: Sendable {
     private struct Key: Hashable {
-        /// See ``TenantHead/number``.
+        /// The unique number of the head that the list was read from; see ``TenantHead/number``.
         let head: Int
         /// The label whose values are cached; nil for the names of all labels.
         let name: ByteString?

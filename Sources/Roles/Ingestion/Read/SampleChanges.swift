@@ -26,8 +26,9 @@ struct SampleChanges {
         return slot
     }
 
-    /// The changes in a time range, oldest first, always ending with the tenant's latest change even if it is outside
-    /// the range.
+    /// The latest change in each slot that overlaps `range`, in the order in which the changes were made.
+    ///
+    /// The result always ends with the tenant's latest change, even if its slot is outside `range`.
     func changes(in range: TimeRange) -> [SampleChange] {
         let latest = numbers.max { ($0.value, $0.key) < ($1.value, $1.key) }?.key
         return numbers.map { SampleChange(range: self.range(of: $0.key), number: $0.value) }

@@ -13,11 +13,10 @@ public enum LogRecovery: Sendable, Equatable {
 }
 
 extension Ingester {
-    /// Why the log cannot be written; nil if it can.
+    /// The reason why the log cannot be written; nil if the log works.
     ///
-    /// For example the disk is full or read-only, or a sync has failed.
-    ///
-    /// Writes are then refused; reads and flushes continue.
+    /// Typical reasons are a full disk, a read-only disk and a failed sync. While the log cannot be written, the
+    /// ingester refuses writes, but reads and flushes continue.
     public var logFailure: String? { log.failureReason }
 
     /// Tries to accept writes again after the log has failed.

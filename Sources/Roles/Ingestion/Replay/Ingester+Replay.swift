@@ -34,10 +34,11 @@ extension Ingester {
         try await replayer.replayLog(before: first, read)
     }
 
-    /// Closes the log segment with the writes that have arrived during the replay, so that it can be replayed too.
+    /// Closes the log segment with the writes that have arrived during the replay, so that this segment can be replayed
+    /// too.
     ///
-    /// Call this method after the old segments were read. Then read the segments up to `end` and call it again, until
-    /// `isLast` is true. Writes wait during that last round.
+    /// Call this method after the segments of the previous run were read. Then read the segments before `end`. Repeat
+    /// both steps until `isLast` is true. New writes wait during that last round.
     ///
     /// - Returns: `end` is one past the number of the last segment to read; it is nil if there is nothing to read.
     public func endArrivals() async -> (end: UInt64?, isLast: Bool) {

@@ -4,8 +4,9 @@ internal import Synchronization
 /// Directs writes while the old log is being replayed.
 ///
 /// The permanent heads are not complete during the replay. So new samples go into temporary heads, and into the log as
-/// usual. After the old segments, the new segments are read in rounds that get shorter; during the last round, writes
-/// wait. The permanent heads then have all samples, and the temporary heads are dropped.
+/// usual. After the old segments, the replay reads the new segments in rounds. Each round reads the writes that arrived
+/// during the previous round, so the rounds get shorter. During the last round, new writes wait. The permanent heads
+/// then have all samples, and the temporary heads are dropped.
 final class ReplayGate: Sendable {
     private enum Phase {
         /// No replay: writes go to the permanent heads.
@@ -38,7 +39,7 @@ final class ReplayGate: Sendable {
     struct Round {
         /// Whether this is the last round, so that writes wait.
         let isLast: Bool
-        /// Whether there is nothing to read.
+        /// Whether no write has arrived since the replay began, so that the round has nothing to read.
         let isEmpty: Bool
     }
 

@@ -31,7 +31,7 @@ struct ReplayedReferences {
     /// The series of each reference; nil if it has none.
     func series(of references: [UInt32], in segment: UInt64) -> [SeriesReference?] {
         guard segment == self.segment else { return references.map { _ in nil } }
-        // The references of a record are usually in few pages.
+        // Cache the page of the previous reference, because the references of a record usually lie in only a few pages.
         var number = -1
         var page: [UInt32] = []
         return references.map { reference in

@@ -10,7 +10,8 @@ struct Replayer: Sendable {
     private let heads: HeadTable
     private let journal: IngesterLog
     private let metrics: IngestionMetrics
-    /// See ``SampleLog/earlierTrims``.
+    /// The trims that earlier runs of the ingester have saved, which say for each tenant which records the replay
+    /// skips.
     private let trims: [TenantID: TenantTrim]
 
     init(heads: HeadTable, journal: IngesterLog, metrics: IngestionMetrics) {
@@ -59,7 +60,8 @@ struct Replayer: Sendable {
     func endArrivals() async -> (end: UInt64?, isLast: Bool) {
         let round = gate.beginRound()
         guard !round.isEmpty else { return (nil, round.isLast) }
-        // The error can be ignored: only durable records were acknowledged, and a failed log accepts no more.
+        // An error can be ignored here. Writes were acknowledged only if their records are durable, and a log that has
+        // failed accepts no further records.
         try? await log.waitUntilDurable(log.rotate())
         return (log.currentSegment + (log.failureReason == nil ? 0 : 1), round.isLast)
     }

@@ -5,7 +5,8 @@ internal import MetricsModel
 /// Appends one batch to a head: finds or creates the series of each row, appends its samples, and collects what the log
 /// and the distributor need to know.
 ///
-/// A batch with much work takes several slices, between which the head is not locked and may change in any way.
+/// A batch that needs much work is appended in several slices. Between two slices, the head is not locked and may
+/// change in any way.
 struct BatchAppend {
     let batch: WriteBatch
     let seed: TenantSeed

@@ -77,7 +77,9 @@ struct ExemplarAppend {
         }
     }
 
-    /// Finds the series of a row's exemplars.
+    /// Finds the labels of a row's series, and adds the row's exemplars to `waiting`.
+    ///
+    /// If the series was refused or is unknown, the row is reported in `answer` instead.
     private mutating func collect(
         _ range: Range<Int>,
         ofRow row: Int,
@@ -177,8 +179,8 @@ struct ExemplarAppend {
 
     /// The log records for the new exemplars and metadata.
     ///
-    /// If the batch has only duplicates, an empty record is logged, so that the response waits until the first copy is
-    /// durable.
+    /// If all accepted exemplars or metadata entries are duplicates, an empty record is logged. The response waits for
+    /// that record, which ensures that the earlier records with the originals are durable too.
     var records: [[UInt8]] {
         var records: [[UInt8]] = []
         if exemplarsStored + exemplarsDuplicate > 0 {

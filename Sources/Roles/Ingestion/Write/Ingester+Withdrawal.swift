@@ -6,7 +6,8 @@ internal import WriteAheadLog
 
 /// Withdraws samples that the other replicas have refused; see `docs/design/merging.md`.
 extension Ingester {
-    /// The maximum number of floats, and of histograms, that are withdrawn while the head is locked.
+    /// The maximum number of floats that are withdrawn each time the head is locked; the same limit applies separately
+    /// to histograms.
     private static let withdrawnPerSlice = 256
 
     private struct Progress {
@@ -70,8 +71,8 @@ extension Ingester {
             let removed = state.head.withdraw(withdrawn)
             guard !removed.isEmpty else { return [] }
             // Log only the samples that were really removed. The head keeps the samples of a sealed cut (a cut that is
-            // being stored), because they may already be in a block. A replay does not know which cuts were sealed, and
-            // would remove those samples too.
+            // being stored), because they may already be in a block. A replay does not know which cuts were sealed, so
+            // it would remove these samples if the record listed them.
             withdrawn.samples.removeAll { !removed.contains($0) }
             let change = latestChange.add(1, ordering: .relaxed).newValue
             for time in removed.sorted() { _ = state.changes.note(time, number: change) }

@@ -97,7 +97,7 @@ struct NewSamples {
     ) {
         var created = created[...]
         head.introduce(series, in: segment) { series, head in
-            // The key from the batch is preferred, because the head would have to rebuild it.
+            // Take the key from the batch if possible, because getting it from the head means rebuilding it.
             let key =
                 created.first?.series == series
                 ? batch.keys[batch.keyRange(ofRow: created.removeFirst().row)]

@@ -7,7 +7,8 @@ struct RecentSamples {
     ///
     /// It is in milliseconds since the Unix epoch, and is `Int64.min` if there is no such sample.
     private(set) var newest = Int64.min
-    /// See ``Ingester/newestSent(by:)``.
+    /// The timestamp of the newest sample that a client has sent, in milliseconds since the Unix epoch; see
+    /// ``Ingester/newestSent(by:)``.
     private(set) var newestSent: Int64?
     /// When a sample was last stored or found to be a duplicate, in milliseconds since the Unix epoch.
     private(set) var writtenAt: Int64 = 0

@@ -1,7 +1,7 @@
 internal import MetricsModel
 
-/// Counts the writes that rely on an ingester's copy of a sample, so that the copy is removed only if all of them
-/// withdraw it.
+/// Counts the writes that rely on an ingester's copy of a sample, so that the copy is removed only if all of these
+/// writes withdraw the sample.
 ///
 /// A write relies on the copy if it counts the copy towards its quorum. That is true of the write that stored the copy,
 /// and of each later write that found its sample to be a duplicate. Memory for these counts is limited; if a count is
@@ -12,7 +12,7 @@ struct RepeatedSamples {
     /// The index ensures that no position is scanned twice.
     struct Reading {
         fileprivate var range: Range<UInt64>
-        /// The positions of each key.
+        /// For each sample key, the positions in the ring buffer at which the key was found.
         fileprivate var positions: [UInt64: [UInt64]] = [:]
         fileprivate let receipt: UInt64
 
@@ -21,8 +21,10 @@ struct RepeatedSamples {
 
     /// A ring buffer with the keys of the duplicates that writes have found, allocated on first use.
     private var keys: [UInt64] = []
-    /// A counter that grows with each key and each receipt; it begins at random, so that no receipt of an earlier
-    /// process is valid.
+    /// The next position in the ring buffer, which advances by one for each key that is added and for each receipt that
+    /// is issued.
+    ///
+    /// It starts at a random value, so that no receipt of an earlier process is valid.
     private var position = UInt64.random(in: 0...UInt64.max / 2)
     /// The withdrawals of samples that stay stored because other writes still rely on them.
     ///

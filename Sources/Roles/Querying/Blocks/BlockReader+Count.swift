@@ -3,7 +3,7 @@ internal import ClusterInterface
 internal import MetricsModel
 internal import PromQL
 
-/// Counts very many series without building their labels or decoding their samples.
+/// Counts large numbers of series without building their labels or decoding their samples.
 extension BlockReader {
     /// Whether ``count(_:in:by:into:_:_:)`` supports the time range, and at least `fewest` series may match.
     func canCount(_ request: SelectRequest, atLeast fewest: Int) async throws -> Bool {

@@ -55,7 +55,8 @@ extension BlockReader {
 
     /// The label pages of a block that have to be read.
     ///
-    /// - Parameter needed: ``BlockSelection/neededPages(_:)``, or the equivalent method of ``BlockLabelQuery``.
+    /// - Parameter needed: Returns the pages to read, given a function that looks up the cached filter of a page. Pass
+    ///   ``BlockSelection/neededPages(_:)``, or the equivalent method of ``BlockLabelQuery``.
     func demand(
         in block: LocatedBlock,
         _ needed: ((NeededPage) -> LabelPageFilter?) -> [NeededPage]

@@ -7,17 +7,20 @@ internal import PromQL
 extension BlockReader {
     /// The pages of one block in one step.
     struct PageStep {
-        /// The index of the block in `demands`.
+        /// The index of the block in the `demands` argument of `forEachStep`.
         let index: Int
         let pages: [OpenPage]
         /// Whether no more pages of the block follow.
         let isLast: Bool
     }
 
-    /// The maximum step size in bytes for callers that build the labels of all series of a step.
+    /// The maximum number of bytes of label pages in one step, if the caller builds the label sets of all series in
+    /// these pages.
     private static var seriesStepSize: Int { 4 << 20 }
 
-    /// Calls `body` with the pages of each demand in order, even if a demand has no pages.
+    /// Calls `body` with the pages of each block in `demands`, in order and a step at a time.
+    ///
+    /// The body is also called for a block that has no pages to read.
     ///
     /// - Parameter memory: Accounts for the pages during their step; `body` itself must charge any memory that it keeps
     ///   after the step.

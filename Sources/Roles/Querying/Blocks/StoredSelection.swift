@@ -5,8 +5,8 @@ internal import PromQL
 
 /// The matching series of one block, with the pages that hold their samples.
 ///
-/// This is a class because threads that read series from a struct would retain and release each of its members again
-/// and again.
+/// This is a class for speed. If it were a struct, the threads that read its series would repeatedly retain and release
+/// each of its members.
 final class StoredSelection: Sendable {
     let location: LocatedBlock
     let series: [BlockSeries]
@@ -34,8 +34,8 @@ final class StoredSelection: Sendable {
         let directory = block.directory
         if var use, directory.hasSummaries,
             use.needs.isEmpty || !selection.tables.hasLabels(in: .temporality),
-            // The query may need the last two samples of each window (`.pairs`). A summary has both only if its series
-            // has frequent samples.
+            // `irate` and `idelta` need the last two samples of each window (`.pairs`). A summary has both only if its
+            // series has frequent samples, so use summaries only if at least one series has that many.
             !use.needs.contains(.pairs)
                 || selection.series.contains(where: { $0.floatCount >= Self.fewestForPairs })
         {
@@ -156,10 +156,11 @@ final class StoredSelection: Sendable {
         return true
     }
 
-    /// Decodes the floats of a series, keeps those around the window boundaries of one query, and summarizes the rest.
+    /// Decodes the floats of a series, keeps the floats around the window boundaries of one query, and summarizes the
+    /// rest.
     ///
-    /// - Parameter windows: The query's windows; if they are short, decoding all their samples is faster than
-    ///   summarizing.
+    /// - Parameter windows: The query's windows. If they are short, a series of plain floats is not summarized, because
+    ///   decoding all samples in the windows is faster.
     /// - Returns: false if the series is not summarized, so that the caller has to decode its samples.
     func summarize(
         _ index: Int,
@@ -192,8 +193,8 @@ final class StoredSelection: Sendable {
 
     /// The number of floats above which a series is trimmed to the requested range, and is not summarized.
     ///
-    /// Such a large series may be spread over many blocks. Without trimming, even a read of a short range could need
-    /// more memory than it has.
+    /// Such a large series may be spread over many blocks. Without trimming, even a read of a short range could exceed
+    /// its memory limit.
     private static let manyFloats = 1 << 16
 
     /// Appends the samples of a series.
@@ -257,7 +258,7 @@ final class StoredSelection: Sendable {
 extension SampleColumns {
     /// Removes the floats that are outside `range`, starting at index `start`.
     ///
-    /// These floats must not have start timestamps yet.
+    /// Call this method before start timestamps are filled in for the floats from that index on.
     ///
     /// - Returns: The number of floats that remain from index `start` on.
     fileprivate mutating func keepFloats(in range: TimeRange, from start: Int) -> Int {

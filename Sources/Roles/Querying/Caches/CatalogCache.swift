@@ -49,7 +49,8 @@ final class CatalogCache: Sendable {
         elapsed = Fetcher.stopwatch(clock)
     }
 
-    /// See ``DeletionStore/latestDeletions(of:overlapping:)``.
+    /// Returns the result of ``DeletionStore/latestDeletions(of:overlapping:)``, from the cache if it has a valid
+    /// entry.
     func deletions(
         _ request: SelectRequest,
         from store: any DeletionStore
@@ -62,8 +63,8 @@ final class CatalogCache: Sendable {
 
     /// Returns a store that reads the catalog through this cache.
     ///
-    /// Use it only for a query whose ingesters have just reported that they have not flushed recently. Otherwise the
-    /// cached list could lack a new block.
+    /// Use this store for a query only if all ingesters that the query asked have just reported no recent flush.
+    /// Otherwise the cached list could lack a new block.
     func catalog(of store: any BlockStore, after ingesters: [String]) -> any BlockStore {
         CachedCatalog(store: store) { tenant, range in
             let key = Key(tenant: tenant, range: Self.widened(range), ingesters: ingesters)

@@ -64,6 +64,6 @@ struct LabelAnswerCache: Sendable {
 }
 
 extension [String] {
-    /// The approximate number of bytes of the strings.
+    /// The approximate memory that the list of strings takes, in bytes.
     var sizeInList: Int { reduce(0) { $0 + 64 + $1.utf8.count } }
 }

@@ -48,7 +48,7 @@ struct PageCache: Sendable {
         filters.insert(filter, size: filter.size, for: key, of: key.tenant)
     }
 
-    /// Which labels a page may have; nil if that is not known.
+    /// The filter that tells which labels a page may contain; nil if no filter is cached for the page.
     func filter(of key: Key) -> LabelPageFilter? { filters[key] }
 
     /// Bytes of the pages in the cache.

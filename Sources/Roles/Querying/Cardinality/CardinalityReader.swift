@@ -3,7 +3,7 @@ package import MetricsModel
 internal import PromQL
 internal import Scheduling
 
-/// Answers how many series there are by counting them.
+/// Answers cardinality queries by counting the matching series.
 ///
 /// The result is exact for any range, whether ingesters or blocks hold the samples.
 package struct CardinalityReader: Sendable {

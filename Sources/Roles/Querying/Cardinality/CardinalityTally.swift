@@ -16,7 +16,8 @@ struct CardinalityTally {
 
     /// The average bytes that one series takes in the set of counted series, including unused capacity.
     private static let seriesSize = 40
-    /// The bytes that a label value takes in addition to its text, for an array, a dictionary entry and a count.
+    /// The bytes that a label value takes in addition to its text, which cover the array that holds the text, a
+    /// dictionary entry and a count.
     private static let valueSize = 96
     private static let chargeSize = 1 << 20
 

@@ -40,7 +40,7 @@ final class MetricUse: Sendable {
     }
 
     private struct State {
-        /// The value of ``Uses/since`` for tenants that have no entry.
+        /// For all tenants without an entry in `tenants`, the time before which uses may have been forgotten.
         var since: Int64
         var tenants: [TenantID: Uses] = [:]
         var size = 0

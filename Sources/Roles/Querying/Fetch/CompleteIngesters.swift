@@ -6,8 +6,8 @@ internal import Synchronization
 ///
 /// An ingester that no longer has all its samples of the requested time range counts as missing.
 ///
-/// An acknowledged sample is stored in a write quorum of failure domains. As long as fewer domains than that quorum are
-/// missing, at least one of the remaining domains has the sample in memory; see `docs/design/catalog.md`.
+/// An acknowledged sample is stored in a write quorum of failure domains. As long as the number of missing domains is
+/// below that quorum, at least one of the remaining domains has the sample in memory; see `docs/design/catalog.md`.
 final class CompleteIngesters: IngesterDirectory {
     private let base: any IngesterDirectory
     private let request: SelectRequest

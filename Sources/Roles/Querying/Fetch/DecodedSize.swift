@@ -3,7 +3,8 @@ internal import PromQL
 /// Charges the memory of one series' samples while they are decoded, because a few stored bytes can expand to
 /// megabytes.
 ///
-/// It holds no reference to the memory account, because all threads of a query would contend for its reference count.
+/// The memory account is passed to each call instead of being stored, because all threads of a query would otherwise
+/// contend for the account's reference count.
 struct DecodedSize {
     /// The number of bytes that may stay uncharged; small series need no charge, because a thread decodes only one at a
     /// time.
@@ -23,7 +24,7 @@ struct DecodedSize {
         charged = size
     }
 
-    /// Releases the charged bytes; a caller that keeps the samples charges for them from now on.
+    /// Releases the charged bytes; a caller that keeps the samples must then charge for them itself.
     @inline(__always)
     func release(from memory: @autoclosure () -> MemoryAccount) {
         if charged > 0 { memory().release(charged) }

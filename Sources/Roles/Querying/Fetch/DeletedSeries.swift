@@ -32,7 +32,9 @@ extension Fetcher {
         }
     }
 
-    /// The series from ingesters that have visible samples; call it before the blocks are read.
+    /// Returns those of the ingesters' series that have visible samples.
+    ///
+    /// Call this method before the blocks are read.
     ///
     /// - Parameter all: All series that the ingesters have returned for `request`, sorted.
     func undeleted(
@@ -71,7 +73,8 @@ extension Fetcher {
         return all.filter(kept.contains)
     }
 
-    /// Asks the ingesters for their first series, raising the limit until `choose` returns a result.
+    /// Asks the ingesters for the first matching series in sorted order, and repeats the request with a higher limit
+    /// until `choose` returns a result.
     ///
     /// - Parameter choose: Returns nil if it needs more series; it must not return nil if `isAll` is true.
     private func firstRecentSeries(

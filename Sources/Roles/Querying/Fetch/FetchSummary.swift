@@ -3,7 +3,7 @@ internal import MetricsModel
 /// What has been fetched for a query or a part of it.
 struct FetchSummary: Sendable {
     var seriesCount = 0
-    /// See ``SizedSource/size``.
+    /// The approximate number of samples that were fetched from ingesters and blocks; see ``SizedSource/size``.
     var sampleCount = 0
     var warnings: [String] = []
     /// Whether an ingester that the quorum did not need has failed to respond.
@@ -17,8 +17,9 @@ struct FetchSummary: Sendable {
     }
 }
 
-/// Which series of a plan are fetched; selectors are identified by index, and selectors outside the scope get no
-/// series.
+/// Determines which series are fetched for the selectors of a query plan.
+///
+/// Selectors are identified by their index in the plan. A selector that the scope excludes gets no series.
 enum FetchScope: Sendable {
     case all
     /// Fetches all series, but aborts if the probe finds that these selectors select too much data.

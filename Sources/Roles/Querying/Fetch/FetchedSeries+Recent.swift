@@ -26,8 +26,8 @@ extension FetchedSeries {
             guard chunk.minTime > newest,
                 try Self.decodeValues(of: page.view(of: chunk), into: &values, &times)
             else { return false }
-            // Leave a series with more samples to the general read path. That path charges the decoded samples to the
-            // memory account, and this one does not.
+            // Leave a series with too many samples to the general read path. That path charges the decoded samples to
+            // the memory account, which this method does not do.
             guard values.count <= Self.maximumSamplesPerChunk / 8 else { return false }
             newest = chunk.maxTime
         }
@@ -71,8 +71,9 @@ extension FetchedSeries {
         merge.add { $0.append(samples) }
     }
 
-    /// The number of overlapping (out-of-order) chunks that are merged one by one; the rest of the series uses
-    /// `BalancedMerge`.
+    /// The maximum number of overlapping (out-of-order) chunks of a series that are merged one by one.
+    ///
+    /// If there are more, the remaining chunks of the series are merged with `BalancedMerge`.
     private static let fewOverlaps = 4
 
     /// The maximum number of samples in a chunk, far more than Engram writes.

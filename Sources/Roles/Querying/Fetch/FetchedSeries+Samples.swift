@@ -113,7 +113,8 @@ extension FetchedSeries {
                 &omitted
             )
         {
-            // The samples take at most a megabyte, so they can be charged after decoding.
+            // A summarized series takes at most a megabyte, so it is safe to charge its samples only after they are
+            // decoded.
             return try size.grow(
                 by: SampleColumns.floatSize * (columns.timestamps.count - before),
                 in: memory

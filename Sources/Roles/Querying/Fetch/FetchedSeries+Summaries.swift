@@ -48,7 +48,8 @@ extension FetchedSeries {
 
     var hasSummaries: Bool { !kept.isEmpty || stored.contains { $0.summarySlot != nil } }
 
-    /// The samples of a block that have to be read individually for any query, and so cannot be replaced by a summary.
+    /// Describes which samples of a block have to be read individually, whatever the query is, and so cannot be
+    /// replaced by a summary.
     private struct NeededSamples {
         /// For each series, whether its stored summary may be read.
         var allowsSummary: [Bool]
@@ -63,7 +64,8 @@ extension FetchedSeries {
         }
     }
 
-    /// The samples of a block that retention or deletions hide.
+    /// Marks the samples of a block that retention or deletions hide as needing to be read individually, so that they
+    /// can be filtered out.
     private func hiddenSamples(
         of selection: StoredSelection,
         hasFewEdges: Bool,

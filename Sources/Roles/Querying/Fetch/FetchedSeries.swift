@@ -34,7 +34,9 @@ struct FetchedSeries: SizedSource {
     ///
     /// The array is empty if all samples of all blocks are read.
     var kept: [KeptTimes?] = []
-    /// Whether the query needs sums, so that samples may be omitted only from series whose sums are exact.
+    /// Whether the query needs sums of samples.
+    ///
+    /// If it does, samples may be omitted only from series whose sums are free of rounding errors.
     var needsSums = false
     private let recent: SeriesPages
     /// Pointers to the items of the pages in `recent`.
@@ -52,7 +54,7 @@ struct FetchedSeries: SizedSource {
     let isCancelled: @Sendable () -> Bool
     /// The account that is charged for long series while they are decoded.
     let memory: MemoryAccount
-    /// See ``SizedSource``.
+    /// The approximate number of samples in all ingesters and blocks; see ``SizedSource/size``.
     let size: Int
 
     /// - Parameters:
@@ -224,7 +226,7 @@ struct FetchedSeries: SizedSource {
             : .recent(page: page, index: Int(part.index))
     }
 
-    /// Writes the keys of series, without some of their labels.
+    /// Writes the keys of series, keeping only the labels that `projection` selects.
     private struct FetchedKeys: SeriesKeys {
         let series: FetchedSeries
         let projection: LabelProjection

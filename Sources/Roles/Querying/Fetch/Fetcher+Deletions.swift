@@ -9,8 +9,9 @@ extension Fetcher {
 
     /// The deletions that may affect the request, sorted by sequence number.
     ///
-    /// Read the deletions before the ingesters and blocks. If one of these deletions is processed in between, its
-    /// samples stay invisible: either they are already gone from the blocks, or the query still hides them.
+    /// Call this method before reading the ingesters and blocks. If one of the returned deletions is processed in
+    /// between, its samples stay invisible: either they are already gone from the blocks, or the query still hides
+    /// them.
     func deletions(_ request: SelectRequest) async throws -> [SeriesDeletion] {
         guard let deletions else { return knownDeletions }
         return try await QueryError.translating {
@@ -116,7 +117,8 @@ extension Fetcher {
         try rules(known.filter { $0.phase != .done }).hiding(cutoffs(request))
     }
 
-    /// A reader of the blocks of a request, and the ``rules(_:_:_:)`` for exactly these blocks.
+    /// Returns a reader of the blocks of a request, and the rules that say which samples of exactly these blocks are
+    /// deleted or expired; see ``rules(_:_:_:)``.
     func blocksAndRules(
         _ request: SelectRequest,
         _ known: [SeriesDeletion]

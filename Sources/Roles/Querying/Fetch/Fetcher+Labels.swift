@@ -88,7 +88,8 @@ extension Fetcher {
         var whole: [BlockRecord] = []
         /// The blocks whose time range contains a retention cutoff, or the start or end of the requested range.
         ///
-        /// `atMost` is the block's result if timestamps are ignored, and so a superset of its true result.
+        /// `atMost` lists the label names or values that the block would contribute if the timestamps of its samples
+        /// were ignored. It is a superset of what the block really contributes.
         var cut: [(block: LocatedBlock, atMost: [String])] = []
         let rules = try await listRules(request, known, located.map(\.record))
         func visibleTexts(of block: LocatedBlock) async throws -> [String] {
@@ -129,9 +130,9 @@ extension Fetcher {
             let known = SortedUnion.strings(found)
             return SortedUnion.strings([known, texts]).count > known.count
         }
-        // Read a block's timestamps only if the block could add to the answer. Try ranges with rounded ends before the
-        // exact range. Their results can be cached, because they stay the same while the range of a repeated query
-        // moves.
+        // Read a block's timestamps only if the block could add to the answer. Before the exact range, try the range
+        // with its ends rounded inwards and then outwards. The results for these rounded ranges can be cached, because
+        // the rounded ranges stay the same while the range of a repeated query moves a little.
         for (block, atMost) in cut where addsTo(found, atMost) {
             if !rules.concern(.block(seen: block.record.deletionsSeen), within: block.record.range)
             {

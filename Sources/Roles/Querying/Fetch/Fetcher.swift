@@ -25,8 +25,8 @@ struct Fetcher: Sendable {
     var deletions: (any DeletionStore)?
     /// The deletions to use if `deletions` is nil.
     var knownDeletions: [SeriesDeletion] = []
-    /// The cache of the selectors that this read has compiled from deletions and earlier retention policies; nil
-    /// outside a read.
+    /// The cache of compiled selectors of deletions and of earlier retention policies, which all fetches of one read
+    /// share; nil outside a read.
     var storedSelectors: CompiledSelectors?
     /// A copy of the deletions, used while the store is unavailable; nil if queries may not be answered without the
     /// store.
@@ -49,9 +49,11 @@ struct Fetcher: Sendable {
     var clock: any Clock<Duration> = ContinuousClock()
     /// Returns the current time in milliseconds since the Unix epoch, for error messages.
     var now: @Sendable () -> Int64 = SystemClock.now
-    /// See `StoreFollower.revision`.
+    /// Returns a counter that changes whenever a check after a database failover may have recorded data losses; see
+    /// `StoreFollower.revision`.
     var storeRevision: @Sendable () -> Int = { 0 }
-    /// See `StoreFollower.awaitCheck(sleep:)`.
+    /// Waits until the catalog and the ring may be used after a database failover; see
+    /// `StoreFollower.awaitCheck(sleep:)`.
     var awaitStoreCheck: @Sendable () async throws -> Void = {}
     /// Called with the names of slow ingesters that the query stopped waiting for.
     var onGivenUp: @Sendable ([String]) -> Void = { _ in }

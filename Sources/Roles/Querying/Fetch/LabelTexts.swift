@@ -19,7 +19,7 @@ struct LabelTexts {
 
     mutating func add(_ labels: Labels) throws {
         guard let name else {
-            // Most series have the same label names as the previous one.
+            // Skip a series that has the same label names as the previous series, which is the usual case.
             guard !labels.hasNames(of: exchange(&previous, with: labels)) else { return }
             for pair in labels.pairs { try add(text: pair.name) }
             return

@@ -17,7 +17,8 @@ public final class LossCopy: Sendable {
 
     private let store: any DataLossStore
     private let maximumAge: Int64
-    /// See `StoreFollower.revision`.
+    /// Returns a counter that changes whenever a check after a database failover may have recorded data losses; see
+    /// `StoreFollower.revision`.
     let revision: @Sendable () -> Int
     private let lastDeparture: @Sendable () -> Int64
     private let doubt: @Sendable () -> String?
@@ -47,9 +48,10 @@ public final class LossCopy: Sendable {
     }
 
     /// - Parameters:
-    ///   - lastDeparture: Returns `ReadSet.knownSince`. When this value changes, the next query reads the losses again,
-    ///     because a dead ingester's loss is recorded only a moment before the ingester is removed from the ring.
-    ///   - doubt: The reason why losses may have gone unnoticed; see `StoreFollower.warning`.
+    ///   - lastDeparture: Returns the latest time at which an ingester may have left the ring (`ReadSet.knownSince`).
+    ///     When this value changes, the next query reads the losses again. The copy could otherwise lack the loss of a
+    ///     dead ingester's samples, which is recorded only a moment before that ingester is removed from the ring.
+    ///   - doubt: Returns the reason why losses may have gone unnoticed; see `StoreFollower.warning`.
     package init(
         store: any DataLossStore,
         maximumAge: Int64,
@@ -99,10 +101,11 @@ public final class LossCopy: Sendable {
 
     /// The warnings about lost samples for an answer that has read these time ranges.
     ///
-    /// Call this after the answer was fetched, so that it also reports losses that occurred during the fetch. A process
-    /// that discards samples first records the loss, and then waits until this copy has expired. A database failover or
-    /// the removal of an ingester from the ring has no such wait; instead, either event makes the next query read the
-    /// losses again.
+    /// Call this method after the answer was fetched, so that it also reports losses that occurred during the fetch.
+    ///
+    /// The copy of the losses is recent enough for that purpose. A process that discards samples first records the
+    /// loss, and then waits until this copy has expired. A database failover or the removal of an ingester from the
+    /// ring has no such wait; instead, either event makes the next query read the losses again.
     public func warnings(for tenants: [TenantID], in ranges: [TimeRange]) async -> [String] {
         await warnings(for: tenants, in: ranges, isWithoutStore: false)
     }

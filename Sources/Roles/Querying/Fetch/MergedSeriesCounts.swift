@@ -9,7 +9,7 @@ internal import Synchronization
 /// Series are divided into buckets by the first bits of their fingerprints, so that the table which finds duplicate
 /// series fits into the processor's cache.
 struct MergedSeriesCounts: Sendable {
-    /// Some series of one block or ingester.
+    /// A batch of series from one block or ingester.
     struct Part: Sendable {
         /// The rows of the series, sorted by bucket; the first bits of a fingerprint select its bucket.
         fileprivate let rows: [CountedRow]
@@ -51,7 +51,9 @@ struct MergedSeriesCounts: Sendable {
         }
     }
 
-    /// The state of one series, merged over all parts; ages are in milliseconds.
+    /// The state of one series, merged over all parts.
+    ///
+    /// An age is the number of milliseconds between a sample and the end of the counted time range.
     private struct Series {
         let fingerprint: Fingerprint
         var group = CountedRow.stale
@@ -60,13 +62,14 @@ struct MergedSeriesCounts: Sendable {
         var lowestAge = Int32.max
         var highestAge = Int32.max
 
-        /// Whether the newest sample is not a staleness marker; nil if that is not known.
+        /// Whether the series counts, which it does unless its newest sample is a staleness marker; nil if the age
+        /// bounds leave this undecided.
         var isPresent: Bool? { highestAge < markerAge ? true : lowestAge > markerAge ? false : nil }
     }
 
     private static let bucketCount = 256
 
-    /// The parts, each with the indices of its groups in `labels`.
+    /// The parts, each with an array that maps the part's own group numbers to indices in `labels`.
     private var parts: [(part: Part, numbers: [UInt32])] = []
     private var labels: [Labels] = []
     private var numbers: [Labels: UInt32] = [:]

@@ -2,7 +2,8 @@ internal import MetricsModel
 internal import PromQL
 internal import Synchronization
 
-/// Allows an answer that lacks samples of missing ingesters, and collects warnings about them.
+/// Permits a query to return an answer without the samples of ingesters that do not respond, and collects the warnings
+/// about these ingesters.
 public final class PartialAnswer: Sendable {
     private let notes = Mutex<[String]>([])
 

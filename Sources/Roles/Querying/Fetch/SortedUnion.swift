@@ -12,8 +12,8 @@ enum SortedUnion {
 
     private static func unite<Element: Ordered>(_ lists: [[Element]]) -> [Element] {
         var lists = lists.filter { !$0.isEmpty }.map { ascending($0) }
-        // Lists are merged in pairs. So each element is compared only log₂(lists) times, and equal lists quickly
-        // become one.
+        // Merge the lists in pairs. With n lists, each element then takes part in only log₂(n) merges, and equal lists
+        // quickly collapse into one.
         while lists.count > 1 {
             lists = stride(from: 0, to: lists.count, by: 2).map { index in
                 guard index + 1 < lists.count else { return lists[index] }

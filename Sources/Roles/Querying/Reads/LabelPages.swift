@@ -3,7 +3,7 @@ internal import ClusterInterface
 internal import MetricsModel
 internal import PromQL
 
-/// Reads the labels of several blocks side by side, with some pages of each in memory.
+/// Reads the labels of several blocks side by side, keeping only a few label pages of each block in memory.
 struct LabelPages {
     private struct Source {
         let block: LocatedBlock
@@ -12,7 +12,7 @@ struct LabelPages {
         var pages: ArraySlice<NeededPage>
         /// The matching series that were read but not taken yet, in the order of the block.
         var series: ArraySlice<BlockSeries> = []
-        /// The size in bytes that each series' labels take as a standalone label set.
+        /// For each entry of `series`, the size in bytes that its labels take as a standalone label set.
         ///
         /// This can be far more than the labels take in a page, because the series of a page share their label values.
         var sizes: [Int] = []
@@ -140,7 +140,7 @@ struct LabelPages {
         }
     }
 
-    /// Each block's share of the label bytes of one batch.
+    /// The number of bytes of labels that each block may contribute to one batch.
     private var blockShare: Int { size / max(1, sources.count) }
 
     /// The labels of the last series of the next batch; nil if all remaining series fit into that batch.
@@ -156,9 +156,10 @@ struct LabelPages {
         }.min()
     }
 
-    /// Removes and returns the first series of each block.
+    /// Removes and returns the next batch of series from the front of each block's list.
     ///
-    /// - Parameter end: The labels of the last series to take; nil to take each block's share of bytes.
+    /// - Parameter end: The labels of the last series to take. If nil, each block contributes as many series as fit
+    ///   into ``blockShare`` bytes.
     mutating func take(through end: Labels?) -> [StoredSelection] {
         let share = blockShare
         return sources.indices.compactMap { sources[$0].take(through: end, size: share) }

@@ -85,7 +85,7 @@ package struct ListReader: Sendable {
         return merged
     }
 
-    /// See ``Querier/metadata(of:metric:in:)``.
+    /// The metadata of one metric or of all metrics, keyed by metric name; see ``Querier/metadata(of:metric:in:)``.
     func metadata(
         of tenants: TenantSet,
         metric: String?,

@@ -70,7 +70,8 @@ extension SeriesReader {
         return warnings + deltas.texts(advice: "federate a recorded rate instead")
     }
 
-    /// Temporary label names that sort before all others, so that series are sorted by metric name and then by kind.
+    /// Temporary label names that sort before all others, so that series are sorted by metric name and then by sample
+    /// type.
     private static let firstLabel = "\u{1}"
     private static let secondLabel = "\u{2}"
 }

@@ -79,12 +79,13 @@ struct SeriesRun: Sendable {
 }
 
 extension Fingerprint {
-    /// The placeholder fingerprint of series that are sorted by labels.
+    /// The placeholder that the sort uses in place of real fingerprints, which it does not need because it compares
+    /// only labels.
     static let none = Fingerprint(high: 0, low: 0)
 }
 
 extension PackedSeries {
-    /// Copies of an item's chunks.
+    /// Returns copies of the chunks of the series at `index`.
     func encodedChunks(at index: Int) throws(PackedSeriesError) -> [EncodedChunk] {
         var found: [EncodedChunk] = []
         var cursor = try chunks(at: index)

@@ -5,12 +5,12 @@ internal import Synchronization
 
 /// Asks ingesters, and decides whether enough of them have answered.
 extension Fetcher {
-    /// Asks all ingesters that may hold recent samples of a tenant at the same time.
+    /// Sends a request concurrently to all ingesters that may hold recent samples of a tenant.
     ///
-    /// Answers are in the order of the members.
+    /// Answers are in the order of the members of the read set.
     ///
-    /// Once enough ingesters have answered for the result to be complete, the others get only a little more time. This
-    /// keeps one slow ingester from slowing down every query.
+    /// Once enough ingesters have answered for the result to be complete, the remaining ingesters get only a little
+    /// more time. This keeps one slow ingester from slowing down every query.
     ///
     /// - Parameter range: The time range of the request, for the warning on a partial answer.
     /// - Throws: ``QueryError/unavailable(_:)`` if more ingesters are missing than an answer tolerates.
@@ -45,7 +45,7 @@ extension Fetcher {
     /// Asks the ingesters of a tenant, and asks again if some did not answer and others have joined the ring meanwhile.
     ///
     /// A missing ingester is tolerated only because other replicas have its samples. One of these replicas may have
-    /// just joined, and so was not asked.
+    /// joined only after the ring was read, in which case the first round did not ask it.
     func withReaders<Answer>(
         of tenant: TenantID,
         _ ask: (ReadSet) async throws -> Asked<Answer>
@@ -78,8 +78,8 @@ extension Fetcher {
                 let revision = storeRevision()
                 let readers = directory.readers(of: tenant)
                 try await awaitStoreCheck()
-                // Try again if the revision changed meanwhile. The loop ends, because the revision changes at most once
-                // per check of the database.
+                // Try again if the revision changed meanwhile, because `readers` may then come from an invalid copy of
+                // the ring. The loop ends, because the revision changes at most once per check of the database.
                 if storeRevision() == revision { return readers }
             }
         }

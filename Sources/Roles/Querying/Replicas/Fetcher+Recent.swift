@@ -19,14 +19,14 @@ extension Fetcher {
         }
     }
 
-    /// The sorted label sets from all ingesters, whose memory stays charged until the read ends.
+    /// The sorted label sets from all ingesters; the memory of the result stays charged until the read ends.
     func recentSeries(_ request: SelectRequest) async throws -> Asked<[Labels]> {
         let asked = try await seriesLists(request).map(SortedUnion.labels)
         try lists.charge(asked.answer.reduce(0) { $0 + $1.sizeInList })
         return asked
     }
 
-    /// The sorted values of a label from all ingesters, whose memory stays charged until the read ends.
+    /// The sorted values of a label from all ingesters; the memory of the result stays charged until the read ends.
     ///
     /// - Parameter name: The label whose values are listed; nil to list the names of all labels.
     func recentLabels(_ name: String?, _ request: SelectRequest) async throws -> Asked<[String]> {

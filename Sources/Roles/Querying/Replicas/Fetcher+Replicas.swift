@@ -2,7 +2,7 @@ internal import ClusterInterface
 internal import MetricsModel
 internal import PromQL
 
-/// Reads in which each series crosses the network once; see `docs/design/merging.md`.
+/// Reads from replicas in such a way that each series is normally transferred only once; see `docs/design/merging.md`.
 extension Fetcher {
     private typealias Answers = [Int: ReplicaReads.Answer]
 

@@ -15,10 +15,11 @@ struct ReplicaComparison {
     private var open: [(member: Int, digests: [Digest])] = []
     private var round = 0
 
-    /// The maximum number of differing series copies for which the first round asks every member that has such a copy.
+    /// The maximum number of differing copies for which the first round asks every member that holds one of them.
     ///
-    /// Above this number, the first round asks only one member for each version of a series. That needs a second round
-    /// if the series receives a new sample in the meantime.
+    /// A copy is differing if its checksum matches none of the series that the querier has. If there are more differing
+    /// copies, the first round asks only one member for each version of a series. A second round is then needed if the
+    /// series receives a new sample in the meantime.
     private static let fewSeries = 64
 
     /// - Parameters:

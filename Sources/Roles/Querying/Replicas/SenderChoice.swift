@@ -26,12 +26,11 @@ final class SenderChoice: Sendable {
 
     /// Chooses the members of one failure domain as senders, because together they have each series at most once.
     ///
-    /// It prefers a domain in which no member is missing, unreachable or avoided, and then a domain in the querier's
-    /// zone. Ties are broken round-robin.
+    /// The best choice is a domain in which no member is missing, unreachable or avoided. Among equally good domains,
+    /// one in the querier's zone is preferred. Remaining ties are broken round-robin.
     func senders(among readers: ReadSet) -> Set<Int> {
         let members = readers.members
-        // A read tolerates no missing ingester only if series are not replicated. Then all members have to send their
-        // series.
+        // A tolerance of zero means that series are not replicated, so all members have to send their series.
         guard readers.tolerated > 0 else { return Set(members.indices) }
         let (turn, avoided) = state.withLock { state in
             state.turn += 1

@@ -32,7 +32,7 @@ struct SeriesMerge {
 
     /// The maximum number of pieces that are buffered for one ingester while the others catch up.
     static let maximumPieces = 4
-    /// Bytes of a page of merged series.
+    /// The maximum size in bytes of a page of merged series, unless a single series is larger.
     private static let pageSize = 1 << 20
 
     private let seed: TenantSeed
@@ -47,7 +47,9 @@ struct SeriesMerge {
     /// The number of float samples in the merged series.
     private(set) var floatCount = 0
     private(set) var histogramCount = 0
-    /// For each ingester that sent a damaged item which the merge needed, the error, keyed by the ingester's index.
+    /// The first error of each ingester that has sent a damaged series, keyed by the ingester's index.
+    ///
+    /// A damaged series is detected only if the merge needs that ingester's copy.
     private(set) var damage: [Int: PackedSeriesError] = [:]
     private var same: [Int] = []
 

@@ -16,10 +16,10 @@ final class SeriesStreams: Sendable {
         var isForwarding = false
         /// The continuations of the ingesters that wait because they are ahead, by the index of the ingester.
         var waiting: [Int: CheckedContinuation<Void, Never>] = [:]
-        /// When the current wait began, as time since the start of the read; the wait lasts until the merge makes
-        /// progress.
+        /// When the current wait for slow ingesters began, as time since the start of the read; the wait lasts until
+        /// the merge makes progress.
         var waitingSince: Duration?
-        /// The total of earlier waits.
+        /// The total duration of the earlier waits for slow ingesters.
         var waited = Duration.zero
         /// Why the query has to fail.
         var failure: (any Error)?
@@ -40,7 +40,7 @@ final class SeriesStreams: Sendable {
     private let sorter: SeriesSorter?
     private let memory: MemoryAccount
     private let clock: any Clock<Duration>
-    /// The time since the start.
+    /// Returns the time since the start of the read.
     private let elapsed: @Sendable () -> Duration
 
     /// - Parameters:

@@ -4,7 +4,7 @@ internal import PromQL
 /// Joins the results of consecutive parts of a range query.
 struct JoinedResult {
     private var series: [QueryResult.ResultSeries] = []
-    /// The index of each series; nil as long as all parts have their series in the same positions.
+    /// The index in `series` for each label set; nil as long as all parts have their series in the same positions.
     private var indexByLabels: [Labels: Int]?
     private var warnings: [ByteString] = []
     private var infos: [ByteString] = []
@@ -46,8 +46,9 @@ struct JoinedResult {
         if case .matrix(let part) = result.value { add(part) }
     }
 
-    /// Adds the cached result of a later part, which adds nothing to the statistics because no samples were read for
-    /// it.
+    /// Adds the cached result of a later part.
+    ///
+    /// The statistics stay unchanged, because no samples were read for a cached result.
     ///
     /// - Parameter steps: The first and the last step of the whole query.
     mutating func add(_ result: PartialResult, within steps: ClosedRange<Int64>) {
@@ -70,10 +71,11 @@ struct JoinedResult {
         for text in infos where !self.infos.contains(text) { self.infos.append(text) }
     }
 
-    /// Whether a single evaluation of all parts would give the same info annotations, apart from their numbers.
+    /// Whether it is certain that evaluating the whole query at once would give the same info annotations, apart from
+    /// their numbers.
     ///
-    /// This can be uncertain because a cached result carries the infos of all steps that were evaluated together with
-    /// it, including steps outside this query.
+    /// This can be uncertain because a cached result carries the annotations of all steps that were evaluated together
+    /// with it, including steps outside this query.
     var hasCertainInfos: Bool { !infosDiffer && (infos.isEmpty || hasOwnInfos) }
 
     private mutating func add(_ part: [QueryResult.ResultSeries]) {
@@ -103,7 +105,7 @@ struct JoinedResult {
         }
     }
 
-    /// The index of a series; a new series is appended.
+    /// Returns the index of the series with these labels, and first appends the series if it is new.
     private mutating func place(of labels: Labels) -> Int {
         var indexByLabels =
             indexByLabels.take()

@@ -18,9 +18,9 @@ struct ResultsCache: Sendable {
         /// The first and the last step of the whole piece; pieces of different lengths may begin with the same step.
         let steps: ClosedRange<Int64>
         let step: Int64
-        /// The times of the samples that the result of the whole piece depends on.
+        /// The time range of the samples that the result of the whole piece depends on.
         let samples: TimeRange
-        /// The version of these samples.
+        /// The version of the data in the time range `samples`.
         let version: SampleVersion.Part
         /// A number that changes when the database may have reverted to an earlier state.
         ///

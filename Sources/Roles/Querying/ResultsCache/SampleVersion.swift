@@ -29,8 +29,8 @@ struct SampleVersion {
 
     /// The version of the samples in a time range, or nil if results for that range should not be cached.
     ///
-    /// It is nil if the version will probably change soon, or if a pending deletion may hide samples without changing
-    /// the version.
+    /// The result is nil if the version will probably change soon. It is also nil if an unprocessed deletion overlaps
+    /// the range, because that deletion may hide samples without changing the version.
     func part(_ range: TimeRange) -> Part? {
         // The range that received the latest samples will probably receive more, so it is not cached.
         let isGrowing = changes.contains { $0.count > 1 && $0.last?.range.overlaps(range) == true }

@@ -20,8 +20,8 @@ extension Fetcher {
 
     /// The cutoffs of earlier retention policies.
     ///
-    /// - Returns: In `ofRules`, the times before which the policies' rules may have removed series that match the
-    ///   selectors. In `ofBlocks`, the time before which the policies may have removed whole blocks.
+    /// - Returns: A tuple. `ofRules` lists the times before which the policies' rules may have removed series that
+    ///   match the selectors. `ofBlocks` is the time before which the policies may have removed whole blocks.
     func formerCutoffs(
         of tenant: TenantID,
         matching selectors: [[LabelMatcher]],

@@ -12,7 +12,8 @@ final class RemovalHistoryCache: Sendable {
         /// The policies that have removed series, and that are no longer in force.
         let formerRetentions: [AppliedRetention]
         let hasRecoveredDeletions: Bool
-        /// See ``RetentionStore/lastRecovery()``.
+        /// The time at which the last recovery of the catalog from the bucket ended; see
+        /// ``RetentionStore/lastRecovery()``.
         let recoveredAt: Int64
     }
 

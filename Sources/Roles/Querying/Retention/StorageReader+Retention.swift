@@ -29,7 +29,8 @@ package struct PendingRetention: Sendable {
     package let earlier: [RetentionHistory.Earlier]
     /// Whether a compactor has seen the change.
     ///
-    /// If not, the delay before the removal has not begun, and the times in ``earlier`` are the earliest possible ones.
+    /// If no compactor has seen it, the delay before the removal has not begun. The `until` times in ``earlier`` are
+    /// then only lower bounds.
     package let isRecorded: Bool
 }
 
@@ -135,7 +136,7 @@ extension StorageReader {
         try read.memory.charge(40 * (tally.seriesCount - known))
     }
 
-    /// The number of samples that each series has before its entry in `times`.
+    /// For each series, the number of its samples that are older than the timestamp at the same index in `times`.
     private func counts(
         of series: [BlockSeries],
         before times: [Int64],

@@ -34,7 +34,9 @@ final class DeadlineWatch: Sendable {
 
     deinit { state.withLock { $0.sleeper }?.cancel() }
 
-    /// Creates a deadline on the clock of this watch; the watch enforces it only after it is passed to ``add(_:end:)``.
+    /// Creates a deadline on the clock of this watch.
+    ///
+    /// The watch enforces the deadline only once the caller has registered it with ``add(_:end:)``.
     func deadline(after timeout: Duration) -> QueryDeadline {
         QueryDeadline(timeout: timeout, now: now)
     }

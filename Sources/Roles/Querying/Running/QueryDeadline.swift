@@ -2,7 +2,7 @@ internal import Synchronization
 
 /// Ends a query, at its time limit or because the client went away.
 final class QueryDeadline: Sendable {
-    /// The deadline on the clock of `now`.
+    /// The time at which the query times out, on the clock that the `now` closure reads.
     let end: Duration
     private let now: @Sendable () -> Duration
     private let isCancelled = Atomic(false)
