@@ -1,6 +1,6 @@
 package import RemoteWrite
 
-/// The size of a request in data points, which OTLP counts, and in samples, which the distributor counts.
+/// The size of a request, both in data points (the unit of OTLP) and in samples (the unit of the distributor).
 package struct OTLPCounts: Sendable, Equatable {
     /// All data points of the request.
     package internal(set) var dataPoints = 0

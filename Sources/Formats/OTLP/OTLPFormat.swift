@@ -3,8 +3,8 @@ internal import Synchronization
 
 /// Reads an OpenTelemetry `ExportMetricsServiceRequest` and translates it to series as Prometheus does.
 ///
-/// A data point that cannot be translated is refused, and counts as one sample; the others are stored. Create an
-/// instance for each request, because it keeps the ``counts``.
+/// A data point that cannot be translated is refused, and counts as one refused sample. The other data points are
+/// stored. Create an instance for each request, because the instance keeps the ``counts`` of the request.
 package struct OTLPFormat: WriteFormat {
     private let encoding: OTLPEncoding
     private let options: OTLPOptions

@@ -20,7 +20,7 @@ package struct OTLPOptions: Sendable {
     package var addsTypeAndUnitLabels = false
     /// Whether series of deltas get the label `__temporality__="delta"`, which Prometheus does not have.
     package var marksDeltas = true
-    /// Whether senders are identified.
+    /// Whether the translator identifies the sender of each data point.
     ///
     /// If so, series marked as deltas get the label `__sender__` with a hash of their resource, and
     /// ``OTLPCounts/senders`` is filled.

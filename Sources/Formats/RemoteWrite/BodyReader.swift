@@ -1,4 +1,4 @@
-/// Decompresses the body of a request, and lets a format read the message.
+/// Decompresses the body of a request, and parses the result with a ``WriteFormat``.
 package struct BodyReader<Format: WriteFormat>: WriteRequestReader {
     private let format: Format
     private let compression: BodyCompression

@@ -15,9 +15,9 @@ struct LabelNamer: ~Copyable {
     mutating func name(of key: Bytes, in arena: inout TextArena) throws(Fault) -> Bytes {
         guard !key.isEmpty else { throw .refused(.invalidAttributeName(key)) }
         guard escapes else { return key }
-        // Write the prefix `key_` before the name, in case it is needed. The result keeps the whole prefix if the name
-        // begins with a digit. It gets the prefix `key` if a leading underscore is sanitised, and otherwise has no
-        // prefix.
+        // Write `key_` before the name, so that a prefix can be added without moving the name. A name that begins with
+        // a digit gets the prefix `key_`. A name whose leading underscore is sanitised gets the prefix `key`. Other
+        // names get no prefix.
         escaped.removeAll()
         escaped.append(literal: "key_")
         let start = escaped.count

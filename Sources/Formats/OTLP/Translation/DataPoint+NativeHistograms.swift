@@ -75,7 +75,7 @@ extension DataPoint {
 }
 
 extension DataPoint.Side {
-    /// The buckets from the first to the last one that is not empty.
+    /// Returns the buckets from the first non-empty bucket to the last non-empty bucket.
     ///
     /// - Parameter halvings: How many times the resolution is halved by merging adjacent buckets.
     fileprivate func buckets(halvings: Int) throws(Fault) -> Histogram.Buckets {

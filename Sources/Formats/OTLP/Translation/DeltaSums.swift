@@ -89,7 +89,7 @@ struct DeltaSums: ~Copyable {
         return taken
     }
 
-    /// Sets `lastPosition` to the sum that a delta belongs to, which may be new.
+    /// Sets `lastPosition` to the index of the sum that a delta belongs to, and creates that sum if it does not exist.
     private mutating func moveToSum(
         of key: Bytes,
         _ timing: SeriesOutput.Timing,

@@ -30,8 +30,8 @@ enum Fault: Error {
 
 /// Why a data point cannot be translated.
 ///
-/// It is marked `Sendable` only because every error must be. Its texts point into the request, which is safe because a
-/// refusal never leaves the call that reads the request.
+/// The type is marked `Sendable` only because it is part of an error, and errors must be `Sendable`. Its texts point
+/// into the request. This is safe because a refusal never leaves the call that reads the request.
 enum Refusal: @unchecked Sendable, CustomStringConvertible {
     case invalidMetricName
     case invalidAttributeName(Bytes)

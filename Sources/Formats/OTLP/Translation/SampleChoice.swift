@@ -4,8 +4,8 @@ internal import RemoteWrite
 /// Picks a few data points of a resource by hash, so that all senders of the same series pick the same points.
 ///
 /// The points are used to detect series that have several senders. Half of the chosen series are always the same, so
-/// that even senders that write rarely are detected. The other half is chosen anew every few minutes, by the points'
-/// timestamps, so that each series is chosen sooner or later.
+/// that even senders that write rarely are detected. The other half changes every few minutes, so that each series is
+/// chosen sooner or later. The timestamps of the points determine when it changes.
 struct SampleChoice {
     /// The points with the lowest ranks so far, in ascending order; a rank is derived from the hash of the series.
     private struct Ranking {

@@ -1,7 +1,8 @@
 internal import MetricsModel
 internal import RemoteWrite
 
-/// Collects the samples of a request; deltas are buffered until its end, and other samples are appended immediately.
+/// Collects the samples of a request; deltas are buffered until the request ends, and other samples are appended
+/// immediately.
 struct SeriesOutput: ~Copyable {
     /// The timestamps and the temporality of a point.
     struct Timing {

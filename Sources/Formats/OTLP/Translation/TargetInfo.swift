@@ -32,8 +32,9 @@ struct TargetInfo: ~Copyable {
             numbers[fingerprint] = series
             keys.append(texts.keep(key))
         }
-        // Once the request has many `target_info` samples, add only one more per resource. A resource with an old point
-        // needs many samples, so many such resources could otherwise push the request over its limit.
+        // Once the request has many `target_info` samples, add only one for each further resource. A resource whose
+        // points span a long time needs many samples, so these samples alone could otherwise exceed the request's
+        // limit.
         let most = samples.count < limits.maximumSeries / 4 ? Self.maximumSamples : 1
         let first = max(span.lowerBound, span.upperBound - (most - 1) * step)
         for time in stride(from: first, to: span.upperBound, by: Int(step)) {

@@ -3,7 +3,10 @@ internal import RemoteWrite
 
 /// Translation of a metric: its name, labels and metadata, and the refusal of its points.
 extension Translator {
-    /// - Parameter refusal: If not nil, the reason to refuse all data points of the metric. They are still counted.
+    /// Translates a `Metric` message and its data points.
+    ///
+    /// - Parameter refusal: If not nil, the reason to refuse all data points of the metric. The refused points are
+    ///   still counted.
     mutating func translate(metric message: Message, refusal: Refusal?) throws(Fault) {
         var metric = try Metric(message)
         var (fields, hasData) = (message, false)

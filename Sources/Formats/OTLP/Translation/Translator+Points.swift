@@ -5,9 +5,10 @@ internal import RemoteWrite
 extension Translator {
     private typealias Timing = SeriesOutput.Timing
 
-    /// The maximum age in milliseconds up to which a series gets a sample of 0 at its start time, as in Mimir.
+    /// The maximum time in milliseconds from a point's start time to its timestamp for which a sample of 0 is added at
+    /// the start time, as in Mimir.
     ///
-    /// An older series is assumed to have been sent before.
+    /// A series that started earlier is assumed to have been sent before.
     private static var maximumAgeForZero: Int64 { 300_000 }
 
     /// Adds all samples of the point, or none if it is refused.
@@ -40,9 +41,9 @@ extension Translator {
 
     /// Handles a point without a value.
     ///
-    /// A point that came as JSON is refused, because in JSON a value is missing only if its member name is misspelt or
-    /// the value is NaN. A point that came as protobuf is stored as 0, as in Prometheus, and this method adds a
-    /// warning.
+    /// A point that came as JSON is refused. In JSON, a missing value means that its member name is misspelt, or that
+    /// NaN was written as `null`. A point that came as protobuf is stored as 0, as in Prometheus, and this method adds
+    /// a warning.
     @inline(never)
     private mutating func noteMissingValue(of metric: Metric) throws(Fault) {
         if encoding == .json { throw .refused(.valueMissing) }
@@ -68,7 +69,8 @@ extension Translator {
     }
 
     private mutating func addClassicHistogram(_ timing: Timing) throws(Fault) {
-        // Refuse repeated bounds: their buckets would have the same `le`, and their deltas would be added up.
+        // Refuse a delta point whose bounds do not ascend. Buckets with a repeated bound would have the same `le`, so
+        // their deltas would be added up.
         guard !timing.isDelta || point.hasAscendingBounds else { throw .refused(.invalidBounds) }
         partKeys.begin(point: keys.key.bytes, boundName: "le")
         if let sum = point.sum { try add(partKeys.key(suffix: "_sum"), sum, timing) }
@@ -82,8 +84,8 @@ extension Translator {
             let bound = bucket < boundCount ? point.bounds[bucket] : infinity
             below = bucket < boundCount ? below + Double(point.counts[bucket]) : Double(point.count)
             try add(partKeys.key(bound: bound, position: bucket, budget: &budget), below, timing)
-            // The last bucket is the one with the bound +Inf. It comes before the end of the loop if the client has
-            // sent +Inf as an explicit bound.
+            // Stop at the first bound of +Inf. If the client has sent +Inf as an explicit bound, that bound comes
+            // before the loop's final iteration.
             let isLast = bound == infinity
             while nextExemplar < exemplars.count, isLast || exemplars[nextExemplar].bucket == bucket
             {

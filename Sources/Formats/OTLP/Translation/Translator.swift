@@ -1,10 +1,10 @@
 internal import MetricsModel
 internal import RemoteWrite
 
-/// Turns one request into series: its resources, their scopes, their metrics and their points, in the order sent.
+/// Turns one request into series, by walking through its resources, scopes, metrics and points in the order sent.
 ///
-/// Each level adds its labels to those of the level above. Texts stay in the request if they need no change, and all
-/// buffers are used again for the next point.
+/// Each level adds its labels to those of the level above. Texts are not copied out of the request unless they have to
+/// change, and all buffers are reused for the next point.
 struct Translator: ~Copyable {
     /// The translated name and unit of a metric, cached because the resources of a request usually share metrics.
     struct Family {
@@ -107,7 +107,10 @@ struct Translator: ~Copyable {
         if refusal == nil, let span { try addTargetInfo(during: span) }
     }
 
-    /// - Parameter refusal: If not nil, the reason to refuse all data points of the scope. They are still counted.
+    /// Translates a `ScopeMetrics` message.
+    ///
+    /// - Parameter refusal: If not nil, the reason to refuse all data points of the scope. The refused points are still
+    ///   counted.
     private mutating func translate(scopeMetrics: Message, refusal: Refusal?) throws(Fault) {
         var refusal = refusal
         if refusal == nil, options.promotesScopeMetadata {

@@ -12,7 +12,8 @@ package struct BlockMeta: Sendable, Equatable {
     package let sources: [String]
     /// Whether Prometheus has marked it for removal.
     package let isDeletable: Bool
-    /// Whether the block has only out-of-order samples or only some series.
+    /// Whether the block holds only part of the head's data for its time range: only out-of-order samples, or only some
+    /// series.
     ///
     /// If so, the WAL may have more samples in the block's time range.
     package let isPartOfHead: Bool
@@ -22,7 +23,7 @@ package struct BlockMeta: Sendable, Equatable {
     /// Whether its chunks have aggregates in place of samples.
     package let isDownsampled: Bool
 
-    /// The maximum size in bytes of the file, which lists about 30 bytes for each source.
+    /// The maximum size of `meta.json` in bytes; each entry of ``sources`` takes about 30 bytes of the file.
     package static let maximumSize = 16 << 20
 
     private static let partialHints = [

@@ -1,8 +1,8 @@
 package import MetricsModel
 
-/// Reads the series of a block's index piece by piece; it verifies each part that it uses.
+/// Reads the series of a block's index piece by piece, and verifies each part before using it.
 ///
-/// The only postings list that it uses is the list of all series.
+/// Of the postings lists, the reader uses only the list of all series.
 package final class IndexReader {
     package let seriesCount: Int
     private let source: any ByteSource

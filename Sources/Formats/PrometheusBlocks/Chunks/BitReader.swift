@@ -46,7 +46,9 @@ struct BitReader {
         return ahead &>> UInt64(truncatingIfNeeded: 64 &- count)
     }
 
-    /// Reads ones up to the first zero, or `limit` ones without a zero, and returns their number.
+    /// Reads consecutive one-bits and the zero-bit that ends them, and returns the number of one-bits.
+    ///
+    /// After `limit` one-bits, reading stops, and no zero-bit is read.
     @inline(__always)
     mutating func ones(limit: Int) -> Int {
         let count = (~ahead).leadingZeroBitCount

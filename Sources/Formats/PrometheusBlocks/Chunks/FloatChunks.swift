@@ -80,6 +80,8 @@ enum FloatChunks {
         }
     }
 
+    /// Reads the changes of the time step and of the value into `step` and `base`.
+    ///
     /// - Returns: Whether the sample is a staleness marker.
     @inline(__always)
     private static func readStepAndValue(

@@ -11,7 +11,8 @@ struct HistogramLayout {
 
     /// The maximum number of spans, buckets or bounds in one list.
     ///
-    /// A histogram with more buckets than the store accepts gets a lower resolution, as in remote write.
+    /// This limit is higher than the store's own limit. A histogram with more buckets than the store accepts is still
+    /// read, and its resolution is then reduced, as in remote write.
     static let maximumListLength = 4 * Histogram.maximumElementCount
 
     /// The buckets of one sign.

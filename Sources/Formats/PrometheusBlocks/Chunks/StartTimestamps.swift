@@ -1,7 +1,8 @@
-/// Reads the start timestamps of a chunk; each follows its sample.
+/// Reads the start timestamps of a chunk, each of which is encoded directly after its sample.
 struct StartTimestamps {
     private let firstHasOne: Bool
-    /// The number of the first sample whose start timestamp may differ from the one before; 0 if there is none.
+    /// The index of the first sample whose start timestamp may differ from that of the previous sample; 0 if the start
+    /// timestamp never changes.
     private let firstChange: Int
     /// The timestamp of the previous sample minus the current start timestamp.
     private var distance: Int64 = 0

@@ -1,7 +1,8 @@
 /// A float that is stored as its XOR with the previous value (Gorilla paper, section 4.1.2).
 struct XORValue {
     var pattern: UInt64 = 0
-    /// The current window: the number of significant bits of the XOR, and the number of trailing zeros.
+    /// The number of significant bits of the XOR; together with `trailing`, the number of trailing zeros, it forms the
+    /// current window.
     private var width = 64
     private var trailing = 0
 

@@ -10,7 +10,9 @@ struct EntryTimes {
 
     init(hasStarts: Bool) { self.hasStarts = hasStarts }
 
-    /// - Returns: False if the record has ended after its header.
+    /// Reads the series reference and the timestamps of the next sample.
+    ///
+    /// - Returns: false if the record has a header but no samples.
     mutating func read(from reader: inout FieldReader) throws(PrometheusFormatError) -> Bool {
         guard let first else { return try readFirst(from: &reader) }
         let base = hasStarts ? reference : first.reference

@@ -1,4 +1,4 @@
-/// A file in `chunks_head`, to which Prometheus writes full chunks of samples that are also in its WAL.
+/// A file in `chunks_head`, to which Prometheus writes chunks once they are full; their samples are also in the WAL.
 package enum HeadChunkFile {
     private static let magic: [UInt8] = [0x01, 0x30, 0xBC, 0x91, 1, 0, 0, 0]
     /// The size of a chunk header: series reference, first and last timestamp, and encoding; a varint length follows.

@@ -51,7 +51,9 @@ package struct LogSegmentReader: ~Copyable {
         return true
     }
 
-    /// Collects the fragments of a record in ``stored``, and returns its offset and the type of its last fragment.
+    /// Collects the fragments of the next record in ``stored``.
+    ///
+    /// - Returns: The offset of the record, and the type byte of its last fragment; nil at the end of the segment.
     private mutating func assemble() throws(PrometheusFormatError) -> (Int, UInt8)? {
         stored.removeAll(keepingCapacity: true)
         var recordStart: Int?
@@ -82,7 +84,8 @@ package struct LogSegmentReader: ~Copyable {
         return nil
     }
 
-    /// Reads a fragment; nil if the rest of the page has none.
+    /// Reads the next fragment, and returns its type byte, its kind and its data; nil if the rest of the page has no
+    /// fragment.
     private mutating func nextFragment()
         throws(PrometheusFormatError) -> (UInt8, Fragment, UnsafeRawBufferPointer)?
     {

@@ -75,7 +75,9 @@ package struct PrometheusLogRecord {
         (unknownType, refusal) = (nil, nil)
     }
 
-    /// - Returns: The number of buckets in the entry.
+    /// Reads one entry of the record.
+    ///
+    /// - Returns: The number of histogram buckets in the entry.
     private mutating func readEntry(
         _ kind: Kind,
         from reader: inout FieldReader,

@@ -50,7 +50,8 @@ struct RecordDecompressor: ~Copyable {
         var reason = "the zstd data is cut off, or expands to more than \(Self.limit) bytes"
         do {
             let stream = if let zstd { zstd } else { try StreamDecompressor(.zstd) }
-            // A stream that has failed cannot be used again.
+            // Clear the cached stream until this record has been decompressed, because a stream that has failed cannot
+            // be used again.
             zstd = nil
             repeat {
                 if size == zstdContent.count {

@@ -15,9 +15,10 @@ struct IndexWriter {
     /// All label names and values, sorted; the first symbol is the empty string.
     private let symbols: [[UInt8]]
     private let numbers: [[UInt8]: Int]
-    /// The series references for each label, keyed by the symbol numbers of its name (upper 32 bits) and value.
+    /// The series references for each label; a key has the symbol number of the name in its upper 32 bits, and that of
+    /// the value in its lower 32 bits.
     ///
-    /// Key 0 has all series.
+    /// The entry with the key 0 lists all series.
     private var postings: [UInt64: [UInt32]] = [0: []]
     private let symbolsStart: Int
     private let seriesStart: Int

@@ -120,7 +120,7 @@ package final class StreamDecompressor {
     }
 
     private enum Library {
-        /// zlib keeps a pointer to the stream, so it must not move.
+        /// zlib keeps a pointer to the stream, so the stream must stay at a fixed address.
         case zlib(UnsafeMutablePointer<z_stream>)
         case zstd(OpaquePointer)
     }

@@ -1,6 +1,6 @@
 public import MetricsModel
 
-/// The parts of a write request that are not floats.
+/// The parts of a write request other than float samples: histograms, exemplars and metadata.
 struct DecodedMessages: Sendable {
     private(set) var histograms: [DecodedHistogram] = []
     /// The approximate number of bytes of the histograms.
@@ -77,7 +77,7 @@ package struct UnreadableSamples: Sendable, Equatable {
 public struct DecodedHistogram: Sendable {
     /// Milliseconds since the Unix epoch.
     public var timestamp: Int64
-    /// The start timestamp in milliseconds; never after the histogram, and 0 if unknown.
+    /// The start timestamp in milliseconds; it is never later than ``timestamp``, and is 0 if unknown.
     public var startTimestamp: Int64
     /// The histogram, which satisfies ``Histogram/isStorable``, or the reason why it cannot be stored.
     public var content: Result<Histogram, HistogramFault>

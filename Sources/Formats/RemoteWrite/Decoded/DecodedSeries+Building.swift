@@ -33,9 +33,9 @@ extension DecodedSeries {
     /// Adds a series with one float, without allocating.
     ///
     /// - Parameters:
-    ///   - key: The label bytes as in remote write 1.0. They are fastest to process if they are sorted and have no
-    ///     empty value.
-    ///   - start: The start timestamp in milliseconds; 0 is unknown.
+    ///   - key: The labels, encoded as in remote write 1.0. Processing is fastest if the labels are sorted and none has
+    ///     an empty value.
+    ///   - start: The start timestamp in milliseconds; 0 if unknown.
     package mutating func append(
         key: UnsafeRawBufferPointer,
         timestamp: Int64,

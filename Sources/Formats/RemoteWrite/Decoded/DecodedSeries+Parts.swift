@@ -121,7 +121,9 @@ private struct MetadataOwners {
         }
     }
 
-    /// - Parameter name: The metric name of a series, which may have a suffix such as `_bucket`.
+    /// Records that `part` contains a series of the metric `name`.
+    ///
+    /// - Parameter name: The metric name of the series, which may have a suffix such as `_bucket`.
     mutating func note(_ name: UnsafeRawBufferPointer, in part: Int) {
         guard !entries.isEmpty else { return }
         let stem = UnsafeRawBufferPointer(

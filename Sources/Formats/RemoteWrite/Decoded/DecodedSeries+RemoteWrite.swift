@@ -8,10 +8,10 @@ extension DecodedSeries {
     /// The hash of each row's label bytes as they were received; valid only if ``hasAssumedLabels`` is true.
     package var receivedFingerprints: [Fingerprint] { columns.fingerprints }
 
-    /// Checks that the label bytes of some rows contain no protobuf fields other than labels.
+    /// Checks that the label bytes of `rows` contain no protobuf fields other than labels.
     ///
-    /// A series whose fingerprint the caller has seen before needs no check. If a row has other fields among its
-    /// labels, the whole request is read again, field by field.
+    /// The fast path assumes this without parsing the labels. The caller need not check a row whose fingerprint is
+    /// already known. If a row has other fields among its labels, the whole request is read again, field by field.
     ///
     /// - Parameter limits: The limits that the request was read with.
     /// - Returns: Whether the request was read again, in which case all rows may have changed.

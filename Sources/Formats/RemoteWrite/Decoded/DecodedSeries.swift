@@ -110,8 +110,9 @@ extension DecodedSeries {
 
     /// Removes the label `name` from all rows, in place.
     ///
-    /// If a series has the label twice, both stay, and ``canonicalise(row:maximumLabels:)`` reports them. The label may
-    /// also stay in rows that are not canonical: call ``removeLabel(named:ofRow:)`` after making them canonical.
+    /// If a series has the label twice, both copies stay, and ``canonicalise(row:maximumLabels:)`` reports the
+    /// duplicate. The label may also stay in a row that is not canonical: make that row canonical, and then call
+    /// ``removeLabel(named:ofRow:)``.
     public mutating func removeLabel(named name: [UInt8]) {
         columns.removeLabel(named: name, from: &received)
     }

@@ -5,7 +5,8 @@ extension DecodedWriteRequest {
     /// Decodes a native histogram.
     ///
     /// - Parameter body: The bytes that were scanned.
-    /// - Returns: The message, and its start timestamp in milliseconds: never after the histogram, and 0 if unknown.
+    /// - Returns: The message, and its start timestamp in milliseconds. The start timestamp is never later than the
+    ///   histogram's timestamp, and is 0 if unknown.
     public func histogram(
         _ index: Int,
         in body: UnsafeRawBufferPointer
@@ -39,7 +40,7 @@ extension DecodedWriteRequest {
         }
     }
 
-    /// Decodes a metadata entry; in 2.0 the entry belongs to the metric of its series.
+    /// Decodes a metadata entry; in remote write 2.0, the metric name is taken from the series that carries the entry.
     ///
     /// - Parameter body: The bytes that were scanned.
     public func metadata(

@@ -4,9 +4,9 @@ internal import MetricsModel
 extension DecodedWriteRequest {
     /// Removes the label `name` from all rows, in place.
     ///
-    /// In a canonical row it reads the labels only up to the name, and moves only the bytes before the label. If a
-    /// series has the label twice, both stay, and ``canonicalise(row:in:maximumLabels:)`` reports them. The label may
-    /// also stay in rows that are not canonical: remove it again after making them canonical.
+    /// In a canonical row, the search stops at `name`, and only the bytes before that label are moved. If a series has
+    /// the label twice, both copies stay, and ``canonicalise(row:in:maximumLabels:)`` reports the duplicate. The label
+    /// may also stay in a row that is not canonical: make that row canonical, and then remove the label again.
     ///
     /// - Parameter buffer: The bytes that were scanned.
     /// - Returns: How many rows had the label.
@@ -91,9 +91,10 @@ extension DecodedWriteRequest {
         }
     }
 
-    /// Removes the label by moving the bytes before it.
+    /// Removes the label by moving the bytes before it towards the end of the key, so that they overwrite the label.
     ///
-    /// - Returns: By how many bytes the key now starts later; 0 if there is no such label.
+    /// - Returns: The size of the removed label in bytes, by which the start of the key has moved; 0 if there is no
+    ///   such label.
     private static func removeLabel(
         named name: [UInt8],
         from key: UnsafeMutableRawBufferPointer

@@ -1,4 +1,4 @@
-/// Operations of the scanners on the columns.
+/// The methods with which the request scanners fill the sample columns.
 extension DecodedWriteRequest {
     /// The maximum size in bytes of the body, and of the label bytes that are assembled from symbols.
     ///

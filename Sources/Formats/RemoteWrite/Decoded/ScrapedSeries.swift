@@ -16,7 +16,7 @@ struct ScrapedSeries {
 
     /// The field tag of a series in a request, and of a label in a series.
     private static let firstFieldTag: UInt8 = 0x0a
-    /// The size and the first three bytes of an encoded sample field.
+    /// The size of an encoded sample field in bytes, and its first three bytes as a little-endian number.
     ///
     /// | Bytes | Content |
     /// | --- | --- |
@@ -37,8 +37,8 @@ struct ScrapedSeries {
         let start = position &+ (low < 0x80 ? 2 : 3)
         let size = low < 0x80 ? low : low & 0x7f | high << 7
         end = start &+ size
-        // Prefetch the bytes where a later series probably ends and the next begins, assuming that these series are
-        // about as large as the current one.
+        // Prefetch the bytes around the end of the third series after this one, assuming that all series have about the
+        // same size.
         engram_prefetch(base + (start &+ 4 &* size))
         guard size < 1 << 14, size > Self.sample.size, end <= body.count,
             body[start] == Self.firstFieldTag,

@@ -1,7 +1,8 @@
 package import MetricsModel
 
 extension Histogram {
-    /// Checks the invariants of a histogram of observations, whichever format the client sent it in.
+    /// Checks the invariants of a histogram that counts real observations; the checks are the same for all input
+    /// formats.
     package func checkValues() throws(HistogramFault) {
         guard !(zeroCount < 0), !(count < 0) else { throw .negativeCount }
         guard zeroThreshold >= 0 else { throw .invalidZeroThreshold(zeroThreshold) }
@@ -17,7 +18,7 @@ extension Histogram {
         else { throw .invalidCustomBuckets }
     }
 
-    /// Checks a histogram that no decoder has checked.
+    /// Checks a histogram that did not come from a decoder, and has therefore not been checked yet.
     ///
     /// - Parameter isObserved: Whether the histogram counts real observations; false for the result of a rule, which
     ///   may have negative counts.

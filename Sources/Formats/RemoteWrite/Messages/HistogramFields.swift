@@ -207,7 +207,7 @@ extension Histogram {
 }
 
 extension Histogram.Buckets {
-    /// The buckets of the next lower schema, each of which covers two of these.
+    /// These buckets converted to the next lower schema, in which each bucket covers two buckets of the current schema.
     fileprivate var halved: Histogram.Buckets {
         var halved = Histogram.Buckets()
         for (index, count) in zip(indexes, counts) {

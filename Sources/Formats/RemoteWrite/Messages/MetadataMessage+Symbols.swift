@@ -7,11 +7,13 @@ extension MetadataMessage {
         static let unit: UInt32 = 4
     }
 
-    /// Decodes metadata of remote write 2.0, which belongs to a series and whose texts are symbols.
+    /// Decodes a metadata message of remote write 2.0.
+    ///
+    /// In that version, each metadata message belongs to a series, and refers to its texts by symbol number.
     ///
     /// - Parameters:
     ///   - range: The content of the message in the body. Not trusted.
-    ///   - owner: The series that it belongs to.
+    ///   - owner: The series that the message belongs to.
     ///   - symbols: The symbols of the request.
     init(
         _ range: Range<Int>,

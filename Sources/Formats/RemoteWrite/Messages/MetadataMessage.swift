@@ -31,7 +31,7 @@ public struct MetadataMessage: Sendable {
         )
     }
 
-    /// Checks the texts, which are not trusted.
+    /// Creates the metadata from untrusted texts; throws if the name is empty, or if a text is too long or not UTF-8.
     init(
         kind: MetricMetadata.Kind,
         name: UnsafeRawBufferPointer,

@@ -2,7 +2,7 @@ internal import MetricsModel
 
 /// The symbols of a remote-write 2.0 request: strings that are referred to by number.
 ///
-/// They stay in the body.
+/// The strings are not copied; this type stores only their positions in the body.
 struct RequestSymbols {
     /// The position of one string in the body.
     struct Symbol {

@@ -69,7 +69,7 @@ package struct WireReader {
         return try varint()
     }
 
-    /// Reads up to eight bytes with one load.
+    /// Reads a varint, with a single load if it has at most eight bytes.
     @inlinable @inline(__always)
     mutating func longVarint() throws(WireError) -> UInt64 {
         guard end - position >= 8 else { return try varintByByte() }
@@ -158,9 +158,9 @@ package struct WireReader {
         position += count
     }
 
-    /// Skips consecutive fields that have a one-byte tag and lengths below 128.
+    /// Skips consecutive fields that have the one-byte tag `tag` and a length below 128.
     ///
-    /// Stops at any other field, so that ``tag()`` reads it and reports errors.
+    /// Stops at any other field, so that ``tag()`` reads that field and reports any error in it.
     @inline(__always)
     mutating func skipShortFields(tagged tag: UInt8) {
         var next = position
