@@ -39,7 +39,7 @@ package protocol SQLStore: BlockMaintenance, BlockCatalog, RingStore, Distributo
 
 /// The rows that a transaction may see and change.
 ///
-/// PostgreSQL enforces it by row-level security.
+/// PostgreSQL enforces the scope with row-level security.
 package enum RowScope: Sendable {
     case tenant(TenantID)
     case allTenants

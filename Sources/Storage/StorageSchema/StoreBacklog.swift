@@ -1,7 +1,7 @@
 package import ClusterInterface
 package import MetricsModel
 
-/// The overdue work in a store, which a running compactor would have done long ago.
+/// The overdue work in a store, which a running compactor would have finished long ago.
 package struct StoreBacklog: Sendable, Equatable {
     /// A deletion request that is still not processed.
     package struct Deletion: Sendable, Equatable {
@@ -34,7 +34,9 @@ package struct StoreBacklog: Sendable, Equatable {
 }
 
 extension SQLStore {
-    /// The age at which an unmerged block is overdue; a day's blocks are normally merged about an hour after its end.
+    /// The age at which an unmerged block is overdue.
+    ///
+    /// The blocks of a day are normally merged about an hour after that day ends.
     private static var mergePatience: Duration { .seconds(30 * 3600) }
     private static var removalPatience: Duration { .seconds(6 * 3600) }
     private static var deletionPatience: Duration { .seconds(3600) }

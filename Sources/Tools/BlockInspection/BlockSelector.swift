@@ -5,7 +5,7 @@ package import MetricsModel
 package struct BlockSelector: Sendable, Equatable {
     /// The tenant whose blocks are selected; nil selects all tenants.
     package var tenant: TenantID?
-    /// The first digits of the block's hexadecimal name; nil selects all blocks.
+    /// A prefix of the hexadecimal ID of the blocks to select; nil selects all blocks.
     package var block: String?
     package var range = TimeRange.all
 

@@ -20,7 +20,7 @@ package struct BlockVerifier: Sendable {
     package struct Report: Sendable, Equatable {
         package var verified = 0
         package var damaged = 0
-        /// Blocks that compaction or retention removed while they were being read.
+        /// The number of blocks that compaction or retention removed while they were being read.
         package var gone = 0
     }
 
@@ -91,7 +91,7 @@ package struct BlockVerifier: Sendable {
     private struct Step: Sendable {
         let block: BlockRecord
         var verification: BlockVerification
-        /// Bytes that the last step checked.
+        /// The number of bytes that the last step checked.
         var size = 0
 
         var isDone: Bool { verification.need.isEmpty }

@@ -16,7 +16,7 @@ package struct VerificationDisplay: Sendable {
         case .damage(let lines):
             let text = lines.map { $0 + "\n" }.joined()
             defer { hasBar = false }
-            // The bar is removed here and drawn again below the new lines.
+            // Erase the progress bar. The next progress event draws it again below the damage report.
             return (text, hasBar ? "\r\u{1B}[K" : "")
         case .progress(let progress): return ("", line(progress))
         }

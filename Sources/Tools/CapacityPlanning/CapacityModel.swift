@@ -100,7 +100,7 @@ package struct CapacityModel: Sendable, Equatable {
     /// The bytes per second of PostgreSQL's WAL in the steady state, when blocks are deleted as fast as they are added.
     package var databaseLogBytes: Double { bytesIntoStore * figures.databaseLogBytesPerByte }
 
-    /// Bytes of all samples within the retention, once they are merged.
+    /// The size in bytes of all samples within the retention period, after their blocks have been merged.
     package var storedBytes: Double {
         load.samplesPerSecond * figures.mergedBytesPerSample * 86_400 * load.retentionDays
     }

@@ -55,7 +55,9 @@ package struct CapacityTable: Sendable {
         return (scaled, prefixes[index])
     }
 
-    /// Rounds to two significant digits below 10, and to whole numbers above; only zero is shown as 0.
+    /// Rounds to two decimal places below 1, to one decimal place below 10, and to a whole number otherwise.
+    ///
+    /// A positive value is shown as at least 0.01.
     private static func number(_ value: Double) -> String {
         if value > 0, value < 0.01 { return "0.01" }
         if value >= 9.95 { return "\(Int(value.rounded()))" }

@@ -24,7 +24,9 @@ package struct ProcessSizes: Sendable, Equatable {
     package var coresPerProcess = 4.0
     /// The target CPU utilization, from 0 to 1, while all processes are up.
     package var utilization = 0.5
-    /// The share of an ingester's memory for series and samples; requests, flushes and reads use the rest.
+    /// The fraction of an ingester's memory that is planned for series and samples.
+    ///
+    /// The rest is left for requests, flushes and reads.
     package var memoryUtilization = 0.5
     /// The interval between reads of the ring, in seconds.
     package var ringPollInterval = 5.0

@@ -10,11 +10,11 @@ package struct RingSimulation: Sendable {
         package var secondsToBuild: Double
         /// Nanoseconds to find the replicas of a series.
         package var nanosecondsToLookUp: Double
-        /// The range from the smallest to the largest share of all series copies that one ingester holds; 1 means an
-        /// even share.
+        /// The smallest and the largest number of series copies on one ingester, each divided by the average of all
+        /// ingesters.
         package var copies: ClosedRange<Double>
-        /// The range from the smallest to the largest share of the hash space that one ingester owns; 1 means an even
-        /// share.
+        /// The smallest and the largest part of the hash space that one ingester owns, each divided by the average of
+        /// all ingesters.
         package var ownership: ClosedRange<Double>
         /// Share of all copies that move when an ingester joins; 1 / (members + 1) is ideal.
         package var movedByJoin: Double
@@ -94,7 +94,9 @@ package struct RingSimulation: Sendable {
         )
     }
 
-    /// Each member's share of all copies, computed exactly from the token ranges; 1 is an even share.
+    /// Each member's share of all series copies, divided by the average share.
+    ///
+    /// The shares are computed exactly from the token ranges.
     private func copies(on ring: HashRing) -> [Double] {
         let tokens = ring.members.flatMap(\.tokens).sorted()
         var sizes = [Double](repeating: 0, count: ring.members.count)
@@ -129,7 +131,7 @@ package struct RingSimulation: Sendable {
         )
     }
 
-    /// The share of copies that are on another ingester in the new ring.
+    /// The fraction of series copies that `new` places on a different ingester than `old` does.
     private func moved(from old: HashRing, to new: HashRing, _ seriesTokens: [UInt32]) -> Double {
         var (all, moved) = (0, 0)
         for seriesToken in seriesTokens {

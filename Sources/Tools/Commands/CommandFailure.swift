@@ -8,7 +8,7 @@ struct CommandFailure: Error, Equatable, CustomStringConvertible {
 }
 
 extension ParsableArguments {
-    /// Refuses a number outside a range.
+    /// Throws a `ValidationError` that names `option` if `number` is outside `range`.
     func check<Number: Comparable>(
         _ option: String,
         _ number: Number,

@@ -2,7 +2,7 @@ internal import Foundation
 
 /// The configuration file of the packaged systemd service, which commands use if nothing else names a store.
 struct InstalledConfiguration {
-    /// The package is installed, but this user may not read its settings.
+    /// The error for an installed configuration file that the current user may not read.
     struct Unreadable: Error, CustomStringConvertible {
         let path: String
 

@@ -1,22 +1,24 @@
 internal import Glibc
 internal import Machine
 
-/// Writes to standard output, with control characters other than line feeds and tabs escaped.
+/// Writes to standard output, and escapes all control characters except line feeds and tabs.
 ///
-/// It takes the place of `Swift.print` in all commands. Commands print names and comments written by tenants, and such
-/// text must not be able to move the cursor or change the terminal's state.
+/// This function takes the place of `Swift.print` in all commands. Commands print names and comments written by
+/// tenants, and such text must not be able to move the cursor or change the terminal's state.
 func print(_ item: Any, terminator: String = "\n") {
     Swift.print(TerminalText.lines("\(item)"), terminator: terminator)
 }
 
-/// Writes to standard error, with control characters other than line feeds and tabs escaped.
+/// Writes to standard error, and escapes all control characters except line feeds and tabs.
 func printError(_ text: String) {
     // Flush standard output first, to preserve the order if it goes to the same file as standard error.
     fflush(nil)
     StandardError.write(TerminalText.lines(text))
 }
 
-/// Escapes control characters as JSON does, so that JSON stays valid and means the same.
+/// Escapes control characters for a terminal.
+///
+/// The escapes have JSON's form `\uXXXX`, so JSON output stays valid and keeps its meaning.
 enum TerminalText {
     /// Escapes control characters except line feeds and tabs.
     static func lines(_ text: String) -> String { escaped(text, keepsLayout: true) }

@@ -9,7 +9,9 @@ enum BucketChecks {
     /// The time without a sweep that counts as a problem, in milliseconds; sweeps are at most a day apart.
     private static let sweepPatience: Int64 = 3 * 86_400_000
 
-    /// The maximum number of listing pages, of 1000 keys each, that are checked; only a sweep lists the whole bucket.
+    /// The maximum number of pages of the bucket's listing that are searched for objects unknown to the catalog.
+    ///
+    /// A page has 1000 keys. Only a sweep lists the whole bucket.
     private static let listedPages = 20
 
     /// Returns the problems that the database shows, plus those found by probing the bucket if one is configured.

@@ -18,7 +18,7 @@ package struct Examination: Sendable {
     package var heartbeatTimeout: Int64 = 60_000
     /// The replication factor; nil to ask the processes for it.
     package var replicationFactor: Int?
-    /// The bucket in the configuration of the command, if there is one.
+    /// The bucket that is configured for this command; nil if there is none.
     package var bucket: ManagedBucket?
     /// Called with a description of the current step.
     package var onProgress: @Sendable (String) -> Void = { _ in }
@@ -133,7 +133,8 @@ package struct Examination: Sendable {
             heartbeatTimeout: heartbeatTimeout,
             replicationFactor: factor
         )
-        // If no process can use the store, distributors and queriers cannot register, so do not report them as missing.
+        // If no process can use the store, distributors and queriers cannot register in it even if they are running. Do
+        // not report them as missing in that case.
         let isUnused = !reports.isEmpty && reports.allSatisfy { $0.metrics["engram_store_up"] == 0 }
         let roles = RingChecks.problems(
             distributors: distributors,
@@ -153,11 +154,10 @@ package struct Examination: Sendable {
         )
     }
 
-    /// The replication factor that was given, or else the one that a process reports; all processes have the same
-    /// factor.
+    /// Returns the replication factor that was given, or else reads it from the configuration of `target`.
     ///
-    /// It is nil if the process's configuration cannot be read, for example because the access token does not allow
-    /// that.
+    /// Asking one process is enough, because all processes have the same factor. The result is nil if the configuration
+    /// cannot be read, for example because the access token does not permit that.
     private func knownReplicationFactor(asking target: ProcessTarget?) async -> Int? {
         if let replicationFactor { return replicationFactor }
         guard let target, case .url(let url) = target.location, let server = ServerURL(url),

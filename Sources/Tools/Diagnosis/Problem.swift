@@ -23,9 +23,11 @@ package struct Problem: Sendable, Equatable {
 
     init(_ severity: Severity, _ text: String, remedy: String, page: String) {
         self.severity = severity
-        // A quoted error may already end with punctuation, so drop the extra period.
+        // `text` may end with an error message that has its own final punctuation. Drop the period that the caller
+        // added after that message.
         let sentence = text.replacing(/([.?!])\.$/) { String($0.1) }
-        // A quoted error may also contain control characters, which a terminal would interpret.
+        // An error message in `text` may also contain control characters. Replace them with spaces, so that a terminal
+        // does not interpret them.
         self.text = String(
             String.UnicodeScalarView(
                 sentence.unicodeScalars.map { $0.properties.generalCategory == .control ? " " : $0 }

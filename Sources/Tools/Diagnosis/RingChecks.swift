@@ -13,7 +13,7 @@ struct RingChecks {
     private var unreachable: [String: String] = [:]
     private let answering: [String]
     private let quorum: Quorum
-    /// A sentence for remedies that says which replication factor was assumed; empty if the factor is known.
+    /// The sentence to append to a remedy if the replication factor had to be assumed; empty if the factor is known.
     private let assumption: String
 
     /// - Parameters:
@@ -68,7 +68,8 @@ struct RingChecks {
             + assumption
     }
 
-    /// Whether ingesters are running but none sends heartbeats to this database, so that its ring is out of date.
+    /// Whether this database's ring is out of date, which is the case if ingesters are running but none sends
+    /// heartbeats to this database.
     var isOutdated: Bool { !unheard.isEmpty && unheard.count + dead.count == members.count }
 
     /// Reports that the ring is empty and that no single-process `engram` answers either.
@@ -84,7 +85,10 @@ struct RingChecks {
         )
     }
 
-    /// - Parameter hasEarlierVersion: Whether any process runs an old version that does not register itself by a lease.
+    /// Reports a problem if the cluster has no distributor or no querier.
+    ///
+    /// - Parameter hasEarlierVersion: Whether any process runs an earlier version of Engram, whose queriers can be
+    ///   found only while they evaluate rules.
     static func problems(
         distributors: Int,
         queriers: Int,

@@ -34,9 +34,11 @@ struct RuleChecks {
                 series.first { $0.labels == labels }?.value
             }
             let (count, since) = (Words.whole(value(waiting) ?? 0), value(failingSince))
-            // Waiting alerts alone are not a failure, because alerts also queue briefly for a healthy receiver. Earlier
-            // versions of Engram do not report when delivery began to fail, so for those versions use the failure
-            // counter instead. Also report waiting alerts if no alert has ever been sent. This detects a host name that
+            // A non-empty queue alone is not a failure, because alerts also wait briefly for a healthy receiver.
+            // Delivery counts as failing if the process reports the time at which the failures began. Earlier versions
+            // of Engram lack that metric, so for them a failed request together with waiting alerts counts as failing.
+            //
+            // Also report a receiver that has waiting alerts but has never been sent one. This detects a host name that
             // does not resolve, which never counts as a failed request.
             let isFailing = since.map { $0 > 0 } ?? (count > 0 && value(failures) ?? 0 > 0)
             guard isFailing || (count > 0 && value(sent) ?? 0 == 0) else { return nil }

@@ -58,7 +58,8 @@ enum StoreChecks {
         }
     }
 
-    /// The number of free connections below which a problem is reported, because one more process would use them up.
+    /// A problem is reported if the database has fewer free connections than this, because one more process would use
+    /// them all up.
     private static let fewConnections = 8
 
     static func problems(_ server: DatabaseServer) -> [Problem] {

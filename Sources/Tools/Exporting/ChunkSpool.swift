@@ -9,7 +9,7 @@ final class ChunkSpool {
     private var pending: [UInt8] = []
     /// The byte ranges of each series' chunks in the temporary file.
     private var byteRanges: [Labels: [Range<Int>]] = [:]
-    /// The approximate memory of the series in bytes, including the block index that will be built from them.
+    /// The approximate memory in bytes that the series need, including the block index that will be built from them.
     private(set) var memorySize = 0
 
     /// The number of buffered bytes that triggers a write.

@@ -13,7 +13,7 @@ struct MetadataQueue {
         }
     }
 
-    /// Takes the pending entries for the metric of a series.
+    /// Removes and returns the queued metadata for the metric of the series with these labels.
     mutating func take(for labels: Labels) -> [MetricMetadata] {
         guard !waiting.isEmpty else { return [] }
         let name = labels.name

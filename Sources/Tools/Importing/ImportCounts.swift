@@ -19,7 +19,7 @@ package struct ImportCounts: Sendable, Equatable {
     package var known = 0
     /// Samples at times for which the source has another sample of the series.
     package var repeated = 0
-    /// Samples of HA replicas that were skipped because they fill no gap.
+    /// Samples of HA replicas that were skipped because the store or another replica already covers their time.
     package var redundant = 0
     /// Samples that were skipped because of a possible conflict with data from another source.
     ///
@@ -32,7 +32,7 @@ package struct ImportCounts: Sendable, Equatable {
     package var future = 0
     /// Samples of series whose labels are refused.
     package var refused = 0
-    /// Histograms that no block can hold.
+    /// Histogram samples that were skipped because they are invalid or too large for a block.
     package var invalid = 0
     /// Exemplars that were skipped because their labels are invalid, or because no new sample of their series is near
     /// them in time.

@@ -23,7 +23,7 @@ package enum ImportEvent: Sendable, Equatable {
 /// The result of an import, whether it completed or ended early.
 package struct ImportReport: Sendable, Equatable {
     package var counts = ImportCounts()
-    /// Days of all tenants that were read.
+    /// The number of days that were read, summed over all tenants.
     package var days = 0
     /// Days that were not read, because they were imported before.
     package var passedDays = 0

@@ -4,10 +4,12 @@ internal import MetricsModel
 
 /// Remembers in a local file which days are imported, so that a repeated import need not read them.
 ///
-/// An entry is a hash of three things: the day in the source, the import settings, and the blocks that the store had
-/// after the import. A block's ID is derived from its content, so an entry is valid for any store that has these
-/// blocks, and for no other store. If a day has no entry, the importer reads the day and compares it with the store.
-/// That gives the same result, but takes longer.
+/// An entry is a hash of the day in the source, the import settings, and the blocks and deletion requests that the
+/// store had for that day after the import. A block's ID is derived from its content, so an entry can match only a
+/// store that has the same blocks.
+///
+/// If a day has no entry, the importer reads the day and compares it with the store. That gives the same result, but
+/// takes longer.
 struct ImportJournal {
     /// The file cannot be written.
     struct Failure: Error, CustomStringConvertible {
@@ -40,7 +42,7 @@ struct ImportJournal {
         entry(day, stored).map(entries.contains) ?? false
     }
 
-    /// - Throws: Only the first time that the file cannot be written.
+    /// - Throws: A ``Failure`` if the file cannot be written. After one failure, further calls do nothing.
     mutating func add(_ day: ImportDay, in stored: DayState) throws(Failure) {
         guard isWritable, let path = settings.journalPath, let entry = entry(day, stored) else {
             return

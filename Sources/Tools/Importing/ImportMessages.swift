@@ -8,7 +8,9 @@ struct ImportMessages {
     /// The maximum number of notes, and of failures, that are shown.
     private static let maximumCount = 50
 
-    /// The event to show in place of the given one, if any.
+    /// Returns the event to show for `event`; nil if `event` is suppressed.
+    ///
+    /// The first note or failure beyond the limit is replaced by a message that no more will be shown.
     mutating func shown(_ event: ImportEvent) -> ImportEvent? {
         switch event {
         case .note(let text): Self.admit(text, to: &notes, "notes").map { .note($0) }

@@ -24,7 +24,7 @@ struct ImportPlan {
         }
     }
 
-    /// Adds the days of one tenant; there is at least one.
+    /// Adds the days of one tenant; `own` must not be empty.
     private mutating func add(_ own: [ImportDay]) {
         let (tenant, limits, allowed) = (own[0].tenant, own[0].limits, own[0].allowed)
         guard !limits.blockWrites else {

@@ -26,7 +26,9 @@ package struct ImportSettings: Sendable {
     package var isDryRun = false
 
     package var limits = LimitsTable()
-    /// Throws if a tenant with these limits may not write a series; the description of the error is shown.
+    /// Throws if a tenant with these limits may not write a series with these labels.
+    ///
+    /// The import shows the error's description to the user.
     package var checkLabels: @Sendable (Labels, TenantLimits) throws -> Void = { _, _ in }
     /// Makes the ingesters flush all samples of a tenant to blocks, so that the import can see them.
     ///
@@ -36,7 +38,8 @@ package struct ImportSettings: Sendable {
     }
     /// Returns the matchers of a selector in a deletion request.
     package var parseSelector: @Sendable (String) throws -> [LabelMatcher]
-    /// The size and compression of blocks, and the leases of days.
+    /// The compactor's settings, from which the import takes the size and compression of blocks, and the settings for
+    /// the lease on each day.
     package var compaction = CompactionSettings()
     package var temporaryDirectory: String
     /// The maximum bytes of compressed samples that are sorted in memory; more are spilled to a temporary file.

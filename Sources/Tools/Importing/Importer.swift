@@ -15,7 +15,10 @@ package final class Importer {
     private var journal: ImportJournal
     private var live: LiveSamples
     private var messages = ImportMessages()
-    /// The metadata of all days, and of the day that is currently being read.
+    /// The metric metadata that the source has reported.
+    ///
+    /// `all` holds the entries from the initial scan of the source, which apply to every day. `day` holds those entries
+    /// plus the entries of the day that is being read.
     private var metadata = (all: MetadataList(), day: MetadataList?.none)
     /// The names in ``ImportSettings/droppedLabels`` that have not occurred in any series so far.
     private var unseenLabels: [String]

@@ -77,7 +77,7 @@ package struct MeshPlan: Sendable {
 
     package struct Fault: Sendable {
         let workload: Int
-        /// The number of the only affected pod; nil for all pods.
+        /// The index of the pod that the fault affects; nil if it affects all pods of the workload.
         let pod: Int?
         let time: Range<Int64>
         let share: Double

@@ -42,7 +42,9 @@ final class ProxyCounter {
 
     /// The index of the workload whose rollout retires this counter; nil for a waypoint.
     let owner: Int?
-    /// Whether the pod has ended; it is scraped once more, and then its series get staleness markers.
+    /// Whether the counter's pod has terminated.
+    ///
+    /// A retired counter is scraped once more, and then its series get staleness markers.
     var isRetired = false
     private var scrapesAfterEnd = [0, 0]
     private let phase: Int

@@ -83,8 +83,9 @@ package final class MemoryTenant: ExpressionEvaluator, SampleWriter {
         return try await evaluate(plan, memory: memory)
     }
 
-    /// Appends samples; a sample is refused unless it is newer than the newest sample of its series, or identical to
-    /// it.
+    /// Appends each sample that is newer than the newest sample of its series.
+    ///
+    /// An exact repeat of that newest sample counts as written. Any other sample is refused.
     package func write(
         _ written: [SampledSeries],
         of tenant: TenantID

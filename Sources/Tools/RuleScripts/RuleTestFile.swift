@@ -13,7 +13,7 @@ package struct RuleTestFile: Sendable {
     let groupOrder: [ByteString]
     let tests: [Test]
 
-    /// - Throws: The first mistake, with its line.
+    /// - Throws: The first error in the file, with its line number.
     package init(yaml: String) throws(RuleFileError) {
         let root: YAMLNode?
         do throws(YAMLError) {

@@ -9,7 +9,7 @@ package struct RuleTestRun {
     /// A label or an annotation.
     private typealias Field = (key: ByteString, value: String)
 
-    /// The maximum number of evaluations of all groups in a test.
+    /// The maximum number of evaluation intervals that a test may span.
     private static let maximumEvaluationCount: Int64 = 1_000_000
 
     private let file: RuleTestFile

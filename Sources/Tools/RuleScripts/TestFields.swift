@@ -7,7 +7,7 @@ internal import YAMLCoding
 /// The fields of one YAML mapping in a rule test file; a null field is treated as not set.
 struct TestFields {
     private let node: YAMLNode
-    /// What the mapping is, for messages: `a test`.
+    /// A phrase that names the mapping in error messages, such as `a test`.
     private let subject: String
 
     /// - Parameter known: The allowed field names. Any other name is refused, because a check under a misspelled name

@@ -59,8 +59,8 @@ extension SQLStore {
 
     /// Publishes a block from an ingester that has missed no deletion request.
     ///
-    /// Such an ingester has already flushed for every request that is no longer pending, so those requests do not apply
-    /// to the block.
+    /// A request stays pending until the ingesters have flushed the samples that it covers. This ingester took part in
+    /// each of those flushes, so only requests that are still pending can apply to the block.
     private static func publish(
         _ block: NewBlock,
         _ connection: Connection,

@@ -8,8 +8,8 @@ extension SQLStore {
                 on conflict (name) do update set heartbeat_at = excluded.heartbeat_at
                 """
             )
-            // Rows that another heartbeat has locked are skipped: their distributors are alive, and waiting for them
-            // could end in a deadlock.
+            // Delete the rows of distributors whose heartbeat has timed out. Skip any row that another heartbeat has
+            // locked, because waiting for the lock could cause a deadlock.
             try connection.execute(
                 """
                 delete from distributors where name in (

@@ -1,7 +1,9 @@
 internal import ClusterInterface
 internal import MetricsModel
 
-/// Detects the loss of imported blocks; unlike flushed blocks, they cannot be stored again by an ingester.
+/// Detects the loss of imported blocks.
+///
+/// An ingester can store a lost flushed block again, but it has no copy of an imported block.
 extension SQLStore {
     /// Records the time at which this transaction stores an imported block; each call records a later time than the
     /// previous call.

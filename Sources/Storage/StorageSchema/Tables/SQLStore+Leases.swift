@@ -48,8 +48,10 @@ extension SQLStore {
         }
     }
 
-    /// Throws unless `lease` still has the stored epoch, and locks its row so that nobody can take it over until the
-    /// transaction ends.
+    /// Throws unless the epoch of `lease` equals the epoch in the database.
+    ///
+    /// The lease's row stays locked until the transaction ends, so that no other process can take over the lease
+    /// meanwhile.
     static func require(_ lease: Lease, _ connection: Connection) throws {
         let epochs = try connection.query(
             """

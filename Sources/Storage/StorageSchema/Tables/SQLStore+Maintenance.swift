@@ -46,7 +46,7 @@ extension SQLStore {
         }
     }
 
-    /// Makes a staged block live, with the level of its record.
+    /// Makes a staged block live, and sets the level in its catalog row to `block.level`.
     static func show(
         _ block: BlockRecord,
         seen: Int64,

@@ -39,8 +39,8 @@ extension SQLStore {
 
     package func write(_ change: TenantOverridesChange) async throws -> TenantOverridesRow? {
         try await write(.tenant(change.tenant)) { connection in
-            // The lock makes the changes of all tenants commit one after the other. Otherwise a process that has read a
-            // version could miss a lower one that is committed later.
+            // The lock makes the changes of all tenants commit in the order of their versions. Otherwise a process that
+            // has already read one version could miss a change with a lower version that commits later.
             try connection.lock("tenant_overrides")
             let version = try connection.next(.overridesVersions)
             return try connection.query(

@@ -20,10 +20,10 @@ extension SQLStore {
 }
 
 extension SQLConnection {
-    /// Restarts the delay before a change of each tenant's retention takes effect.
+    /// Restarts, for every tenant, the delay that must pass before a changed retention takes effect.
     ///
-    /// This is needed because a lost commit may have extended a tenant's retention. Applying the older, shorter
-    /// retention at once would delete samples that should be kept.
+    /// This is needed because the database may have lost a commit that extended a tenant's retention. Applying the
+    /// older, shorter retention at once would delete samples that should be kept.
     ///
     /// - Returns: Whether any tenant has a retention.
     @discardableResult

@@ -108,8 +108,8 @@ private struct RetentionTables<Store: SQLStore>: RetentionStore {
     }
 
     func mark(_ blocks: [BlockID], of tenant: TenantID, with digest: Int64) async throws {
-        // Update each row in its own transaction. If a merge has locked one row, no locks on other rows are then held
-        // during the wait.
+        // Update each row in its own transaction, so that this call holds no locks on other rows while it waits for a
+        // row that a merge has locked.
         for id in blocks {
             try await store.write(.tenant(tenant)) { connection in
                 _ = try connection.execute(

@@ -89,10 +89,11 @@ extension SQLStore {
 
     /// The SQL assignments that record when a member's placement in the ring changed.
     ///
-    /// These times are for processes that were not reading the ring when the change happened.
+    /// A process needs these times if it was not reading the ring when the change happened.
     ///
-    /// Each update sets `placed_at` to the current time for as long as the stored row is not eligible for tenant
-    /// shards. So `placed_at` ends up as the time at which the member became eligible.
+    /// While the member's stored row is not eligible for tenant shards, every update sets `placed_at` to the current
+    /// time. The last of these updates is the one that makes the member eligible, so `placed_at` keeps the time of that
+    /// change.
     ///
     /// `zone_since` is set when the row gets its tokens. Afterwards it changes only if the member moves to another zone
     /// and keeps its tokens.
@@ -123,8 +124,9 @@ extension SQLStore {
     /// another epoch, the call throws `StoreError.fenced`.
     package func unregister(_ member: RingMember) async throws {
         try await write(.allTenants) { connection in
-            // Find the number just below the oldest pending deletion request of any tenant. If no request is pending,
-            // use the number of the newest request.
+            // Compute a default for `deletions_seen`, in case the member's row has none. The default is one less than
+            // the number of the oldest pending deletion request of any tenant. If no request is pending, it is the
+            // number of the newest request.
             let processed = try connection.query(
                 """
                 select coalesce(min(case when phase = 'ordered' then number - 1 end), max(number), 0)

@@ -56,8 +56,8 @@ extension SQLStore {
         maximumCount: Int
     ) async throws -> Int {
         try await write(.tenant(tenant)) { connection in
-            // The lock makes the changes of all tenants commit one after the other. Otherwise a process that has read a
-            // version could miss a lower one that is committed later.
+            // The lock makes the changes of all tenants commit in the order of their versions. Otherwise a process that
+            // has already read one version could miss a change with a lower version that commits later.
             try connection.lock("rule_groups")
             let before = try Self.ruleGroupCount(of: tenant, connection)
             for (group, document) in documents.sorted(by: { $0.key.order < $1.key.order }) {

@@ -20,9 +20,10 @@ package struct SingleLog: Sendable, Equatable {
 
 /// Tracks the write-ahead log of a standalone `engram`, which has no row in the ring.
 extension SQLStore {
-    /// Registers `log` as the current log, and records a data loss if samples are in neither the log nor the store.
+    /// Registers `log` as the current log, and records a data loss if accepted samples are missing from both the log
+    /// and the store.
     ///
-    /// Samples are missing if the log is new, damaged or an older copy, or if the store is new or an older copy. The
+    /// Samples can be missing if the log is new, damaged or an older copy, or if the store is new or an older copy. The
     /// call may be repeated.
     ///
     /// - Parameters:
@@ -73,10 +74,11 @@ extension SQLStore {
         }
     }
 
-    /// Whether a standalone `engram` whose log may hold unflushed samples has shut down cleanly.
+    /// Checks whether the write-ahead log of a standalone `engram` may hold unflushed samples, and if so, whether the
+    /// log was closed.
     ///
-    /// - Returns: nil if the store has no standalone `engram`, or if that process flushed all samples before it shut
-    ///   down.
+    /// - Returns: true if the process shut down cleanly but left unflushed samples; false if it is still running or has
+    ///   crashed; nil if it flushed all samples before it shut down, or if no standalone `engram` has used the store.
     func isUnflushedLogClosed() async throws -> Bool? {
         try await read(.cluster) { connection in
             try connection.query(

@@ -109,7 +109,7 @@ package final class WorkQueue<Worker>: Sendable {
         return false
     }
 
-    /// Refuses new work, and lets `threadCount` calls of ``doNext(_:)`` return false.
+    /// Refuses new work, and wakes `threadCount` threads so that their calls of ``doNext(_:)`` can return false.
     ///
     /// - Parameter finishesWaiting: Whether the jobs that are still queued are run first; otherwise they fail.
     func close(threadCount: Int, finishesWaiting: Bool) {

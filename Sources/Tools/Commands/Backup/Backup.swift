@@ -8,7 +8,7 @@ internal import Machine
 internal import MetricsModel
 internal import StorageSchema
 
-/// Copies the SQLite file and the log of a single `engram` while it runs, and verifies the copy.
+/// Copies and verifies the SQLite file and the write-ahead log of a standalone `engram` while that server runs.
 ///
 /// The log is copied first, because the copy of the SQLite file must contain every block that the copied log records as
 /// flushed.

@@ -8,7 +8,7 @@ internal import MetricsModel
 struct BackupManifest: Equatable {
     /// One file of a backup.
     struct File: Equatable {
-        /// `engram.db`, or `wal/` and a name.
+        /// The file's path within the backup: `engram.db`, or `wal/<file name>` for a file of the write-ahead log.
         var name: String
         var size = 0
         var checksum = ""

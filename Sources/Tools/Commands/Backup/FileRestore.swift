@@ -3,7 +3,7 @@ internal import Foundation
 internal import LocalFiles
 internal import Machine
 
-/// Verifies a backup, and replaces the data files of a single `engram` with it.
+/// Verifies a backup, and replaces the data files of a standalone `engram` with the files of that backup.
 struct FileRestore {
     let folder: String
     let manifest: BackupManifest

@@ -96,7 +96,7 @@ struct RestoreCommand: AsyncParsableCommand {
         }
     }
 
-    /// Revokes the access tokens that are in the backup but had been removed from the database that it replaces.
+    /// Revokes the access tokens that are in the backup but no longer in the database that is being replaced.
     ///
     /// - Returns: Messages for the operator.
     private func repeatRevocations(

@@ -105,8 +105,8 @@ extension BlocksCommand {
                 do {
                     try await access.describeObjects()
                 } catch let error as ObjectStoreError {
-                    // A full bucket rejects the writes of object descriptions. Only print a warning: the sweep is what
-                    // frees space in the bucket, so it must not fail because the bucket is full.
+                    // `describeObjects()` writes recovery metadata to the bucket, which fails if the bucket is full.
+                    // Only print a warning: the sweep is what frees space, so a full bucket must not make it fail.
                     printError("Warning: objects cannot be described: \(error)\n")
                 }
                 let problems = Self.problems(

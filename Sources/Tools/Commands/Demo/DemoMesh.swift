@@ -12,11 +12,14 @@ struct DemoMesh: Sendable {
     private static let sparseInterval: Int64 = 150_000
     /// The age up to which samples count as recent; only recent samples have exemplars.
     private static let recent: Int64 = 3_600_000
-    /// The time constant, in milliseconds, with which the scrape interval grows exponentially as the samples get older.
+    /// The time constant, in milliseconds, of the exponential growth of the scrape interval with the age of the
+    /// samples.
     ///
-    /// Each time the age increases by this much, the interval grows by the factor e. The growth must be slow, because
-    /// `rate` assumes that a series starts within the range if the gap before its first sample is 10 % longer than the
-    /// average interval.
+    /// Each time the age increases by this much, the interval grows by the factor e.
+    ///
+    /// The growth must be slow, so that neighbouring intervals differ by less than 10 %. If the gap before the first
+    /// sample in a range is 10 % longer than the average interval, `rate` wrongly assumes that the series starts within
+    /// that range.
     private static let thinning = 75.0 * 60_000
     /// How long before the start of the demo the simulated incident began.
     private static let incidentAge: Int64 = 20 * 60_000

@@ -1,6 +1,7 @@
 /// The rule file of `engram demo`.
 ///
-/// Its failure alert fires within seconds; the alerts of `limits.recordServices` would make the user wait five minutes.
+/// The demo has its own alert for failing requests, which fires within seconds. The alerts that `limits.recordServices`
+/// provides would make the user wait five minutes.
 enum DemoRules {
     static let text = """
         objectives:

@@ -11,7 +11,7 @@ internal import Services
 internal import Settings
 internal import StorageSchema
 
-/// The store that an import writes to, and what the configuration says about it.
+/// The store that an import writes to, together with the limits and settings that apply to the import.
 struct ImportTarget {
     /// The store to write to; nil in a dry run if there is no store yet.
     let store: (any ImportStore)?
@@ -21,7 +21,7 @@ struct ImportTarget {
     let hasTenants: Bool
     /// Asks servers to flush a tenant's samples; nil if there is no store yet.
     fileprivate var flushes: FlushRequests?
-    /// The directory of the write-ahead log of a single `engram` with this configuration.
+    /// The directory in which a standalone `engram` with this configuration keeps its write-ahead log.
     private let logPath: String
 
     fileprivate init(_ store: (any ImportStore)?, _ settings: ServiceSettings, limits: LimitsTable)
@@ -66,8 +66,8 @@ extension StoreAccess {
             try await body(target)
         }
         do {
-            // Try to open an SQLite file as its main writer, because only the main writer checkpoints SQLite's WAL and
-            // so keeps the WAL short.
+            // Try to open an SQLite file as its main writer. Only the main writer checkpoints SQLite's WAL, which would
+            // otherwise keep growing during the import.
             try await open(arguments, isNew: !isDryRun, compacts: !isDryRun, use)
         } catch is Compacted {
             try await open(arguments, use)

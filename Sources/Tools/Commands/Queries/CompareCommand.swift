@@ -87,9 +87,9 @@ struct CompareCommand: ServerCommand {
     )
     var timeout = 150.0
 
-    /// How many seconds before now queries are evaluated by default.
+    /// The default evaluation time of queries, in seconds before now.
     ///
-    /// Newer samples may have reached only one of the servers.
+    /// The default lies in the past, because newer samples may have reached only one of the two servers.
     private static let usualAge = 300.0
 
     func validate() throws {

@@ -32,7 +32,8 @@ struct EmptyResult {
 
     /// Explains why a selector matches no series; nil if no cause is found.
     ///
-    /// It adds the equality matchers one by one, starting with the metric name, until no series matches.
+    /// The method queries the server with more and more of the selector's equality matchers, starting with the metric
+    /// name, until no series matches.
     private func reason(_ matchers: [LabelMatcher]) async throws -> String? {
         let named = matchers.filter { $0.operation == .equal && !$0.value.isEmpty }
         let ordered =

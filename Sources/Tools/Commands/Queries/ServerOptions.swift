@@ -5,7 +5,9 @@ internal import OutgoingHTTP
 internal import QueryClient
 internal import Settings
 
-/// A command with ``ServerOptions``, which reads `--config` itself.
+/// A command that sends requests to a server and has ``ServerOptions``.
+///
+/// Its `--config` flag is parsed as one of these options, instead of being passed on with the configuration flags.
 protocol ServerCommand: AsyncParsableCommand {}
 
 /// The options of commands that send requests to a server.
@@ -69,7 +71,7 @@ struct ServerOptions: ParsableArguments {
         }
     }
 
-    /// The server of `ENGRAM_URL`; nil if the variable is not set.
+    /// The server URL in the environment variable `ENGRAM_URL`; nil if the variable is not set.
     static var serverOfEnvironment: ServerURL? {
         get throws {
             let text = getenv("ENGRAM_URL").map { String(cString: $0) } ?? ""
@@ -82,7 +84,9 @@ struct ServerOptions: ParsableArguments {
         if let warning { printError("Warning: \(TerminalText.field(warning))\n") }
     }
 
-    /// Parses a server URL; `option` names its origin in the error message.
+    /// Parses a server URL.
+    ///
+    /// `option` is the name of the flag or variable that supplied the URL, for use in the error message.
     static func server(_ text: String, _ option: String) throws -> ServerURL {
         guard let server = ServerURL(text) else {
             // Mask the user information, which may contain a password.

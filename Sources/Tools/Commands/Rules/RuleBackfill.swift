@@ -7,8 +7,8 @@ internal import Ruling
 
 /// Evaluates recording rules over a past time range and writes the results.
 ///
-/// It processes one time window at a time, so memory does not grow with the range. Within a window, rules run in
-/// dependency order, so each rule finds the results that it reads.
+/// The backfill processes one time window at a time, so its memory use does not grow with the range. Within a window, a
+/// rule that reads the results of other rules runs after those rules.
 struct RuleBackfill {
     fileprivate struct Recording {
         var rule: Rule
@@ -34,14 +34,15 @@ struct RuleBackfill {
     ///
     /// It applies if neither the rule file nor a matching group on the server specifies an interval.
     private static let standardInterval: Int64 = 60_000
-    /// The shortest window, in milliseconds.
+    /// The minimum length, in milliseconds, of the time windows into which the backfill is divided.
     private static let shortestWindow: Int64 = 2 * 3_600_000
     /// A write request is sent once it has at least this many samples.
     fileprivate static let requestSize = 20_000
     /// The maximum number of distinct warnings that are shown for each rule.
     fileprivate static let maximumWarnings = 20
-    /// The reason that the server gives if a series already has another value at a timestamp; this rejection does not
-    /// fail the backfill.
+    /// The rejection reason that the backfill tolerates.
+    ///
+    /// The server gives this reason if a series already has a different value at a sample's timestamp.
     fileprivate static let harmless = "new-value-for-timestamp"
 
     private var recordings: [Recording]
@@ -94,7 +95,7 @@ struct RuleBackfill {
         }
     }
 
-    /// A line for each rule.
+    /// A summary of the backfill, with one line of text for each rule.
     var summary: [String] {
         recordings.map { recording in
             let kept = recording.keptCount

@@ -96,7 +96,7 @@ extension RulesCommand {
             }
         }
 
-        /// Returns a unique file name for a namespace, without slashes or a leading dot.
+        /// Returns a unique file name for a namespace; the name contains no slash and does not begin with a dot.
         static func fileName(of namespace: String) -> String {
             var bytes: [UInt8] = []
             for byte in namespace.utf8 {

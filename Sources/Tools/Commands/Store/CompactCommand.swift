@@ -43,7 +43,10 @@ struct CompactCommand: AsyncParsableCommand {
         }
     }
 
-    /// Returns false if some blocks failed, or were skipped because other processes are working on them.
+    /// Rewrites blocks and prints a report.
+    ///
+    /// - Returns: false if a block could not be rewritten, or was skipped because another process is working on its
+    ///   day.
     private func rewriteBlocks(
         _ compactor: Compactor,
         _ progress: CompactionProgress

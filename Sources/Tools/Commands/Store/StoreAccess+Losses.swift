@@ -5,7 +5,7 @@ internal import HashRing
 internal import Settings
 internal import StorageSchema
 
-/// The record of lost samples, for commands.
+/// Gives commands access to the data losses that the store has recorded.
 extension StoreAccess {
     /// All losses, including acknowledged ones, sorted by number.
     func losses() async throws -> [DataLoss] { try await database.allLosses() }

@@ -14,9 +14,10 @@ internal import Synchronization
 
 /// The recovery of the catalog from the bucket, for `engram blocks recover` and `engram restore`.
 extension StoreAccess {
-    /// Runs `body` with a store that has a schema.
+    /// Opens the store, creates its schema if the database is empty, and runs `body` with the store.
     ///
-    /// If the store or its schema is missing, a dry run uses an empty temporary store instead of creating it.
+    /// A dry run creates neither the store nor its schema. If either is missing, the dry run uses an empty temporary
+    /// store.
     static func openForRecovery(
         _ arguments: [String],
         isDryRun: Bool,
@@ -38,7 +39,7 @@ extension StoreAccess {
 
     /// Runs a recovery, and prints its result.
     ///
-    /// - Throws: An error if the recovery fails, or leaves objects unrecovered that may contain samples.
+    /// - Throws: An error if the recovery fails, or if it skips objects that may contain samples.
     func recover(_ options: RecoveryOptions) async throws {
         // Check the catalog for lost rows first. The check compares row counts, so rows added by the recovery would
         // hide a loss.

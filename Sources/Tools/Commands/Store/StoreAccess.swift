@@ -14,7 +14,7 @@ internal import StorageSchema
 
 /// The store that the configuration names, for commands that work on it without a server.
 struct StoreAccess: Sendable {
-    /// The file of the embedded store does not exist.
+    /// The error that the file of the embedded store does not exist.
     struct Missing: Error, CustomStringConvertible {
         let path: String
 
@@ -145,7 +145,9 @@ struct StoreAccess: Sendable {
 
     /// Prepares a restored database for processes that have seen a later state of it.
     ///
-    /// - Returns: The number of deletion requests that ingesters had resubmitted since the restore; they are withdrawn.
+    /// Any deletion requests that ingesters have resubmitted since the restore are withdrawn.
+    ///
+    /// - Returns: The number of withdrawn requests.
     func acceptAsRestored() async throws -> Int {
         try await opened.kind.skipKnownNumbers()
         return try await (opened.kind as? PostgresStore)?.acceptAsRestored() ?? 0

@@ -40,7 +40,9 @@ final class FileContent {
     /// Whether the compressed data is truncated; meaningful only after the last read.
     var isCutOff: Bool { decompressor?.isComplete == false }
 
-    /// - Returns: The number of bytes written, which is less than `output.count` only at the end of the file.
+    /// Fills `output` with the next bytes of the file, decompressed if necessary.
+    ///
+    /// - Returns: The number of bytes put into `output`, which is less than `output.count` only at the end of the file.
     func read(into output: UnsafeMutableRawBufferPointer) throws -> Int {
         guard let decompressor else {
             let count = min(input.count, output.count)

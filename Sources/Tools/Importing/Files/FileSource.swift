@@ -9,7 +9,7 @@ package final class FileSource: ImportSource {
     /// The maximum number of labels that are read for one series; per-tenant limits are far lower.
     static let maximumLabels = WriteRequestLimits().maximumLabels
 
-    /// How metrics of OTLP become series.
+    /// The options for converting OTLP metrics to series.
     package var otlpOptions = OTLPOptions()
     private let lines: FileLines
     private let format: FileFormat

@@ -115,7 +115,8 @@ struct MetricPoint {
         return nil
     }
 
-    /// Whether a series belongs to the metric family, and has the labels of the `_created` series apart from `le`.
+    /// Whether the series `key` belongs to the metric family `family` and, apart from its name and `le`, has the same
+    /// labels as the series `created`.
     private static func belongs(
         _ key: TextBytes,
         to family: TextBytes,

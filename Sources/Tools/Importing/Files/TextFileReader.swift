@@ -1,7 +1,10 @@
 internal import MetricsModel
 internal import TextFormats
 
-/// Reads OpenMetrics or Prometheus' text format; the magnitude of the first timestamp tells them apart.
+/// Reads a file in OpenMetrics or in Prometheus' text format.
+///
+/// The magnitude of the first timestamp identifies the format: OpenMetrics uses seconds, and the text format uses
+/// milliseconds.
 ///
 /// Labels are not normalised, not even `le` and `quantile`, because imported history must match the existing series.
 struct TextFileReader: ~Copyable {

@@ -66,8 +66,8 @@ final class DataFolder {
     var days: [SourceDay] {
         content.map { key, day in
             let versions = day.blocks.map(\.block.version) + [day.log?.version].compactMap(\.self)
-            // The WAL's version is a hash of its samples, which tombstones do not change. So add the number of
-            // tombstones to the day's version.
+            // The WAL's version is a hash of its samples only, so a new tombstone does not change it. Add the number of
+            // tombstones, so that a deletion changes the day's version.
             let deletions = day.log == nil ? [] : ["\(log?.deletionCount ?? 0)"]
             return SourceDay(
                 tenant: key.tenant,
@@ -105,7 +105,10 @@ final class DataFolder {
         if let logDay = content.log { try log?.read(logDay, for: context, into: receive) }
     }
 
-    /// Visits a block and reports its faults; if it has vanished, visits its successors instead.
+    /// Calls `body` with a block, and reports the error messages that `body` returns.
+    ///
+    /// If the block could not be read because it has vanished, the blocks into which it was compacted are visited
+    /// instead.
     private func visit(
         _ block: SourceBlock,
         visited: inout Set<ByteString>,

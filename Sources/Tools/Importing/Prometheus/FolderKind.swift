@@ -11,7 +11,7 @@ enum FolderKind {
 
     /// Detects the kind of the folder at a path; nil if it is not of a known kind.
     ///
-    /// - Throws: If the folder cannot be read, or has the data of several servers.
+    /// - Throws: An error if the folder cannot be read, or if it holds the data of several servers.
     init?(path: String) throws(Folder.Failure) {
         guard let folder = try Folder(path) else { return nil }
         if folder.hasData {

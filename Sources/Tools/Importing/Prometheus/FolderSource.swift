@@ -9,9 +9,9 @@ package final class FolderSource: ImportSource {
     /// The data folder of each tenant of a bucket; any other source has a single folder with the key nil.
     private var folders: [TenantID?: DataFolder] = [:]
 
-    /// Opens the folder at a path; nil if there is no folder of one of these kinds.
+    /// Opens the folder at a path; nil if the path is not a folder of a known ``FolderKind``.
     ///
-    /// - Throws: If the folder cannot be read, or has the data of several servers.
+    /// - Throws: An error if the folder cannot be read, or if it holds the data of several servers.
     package init?(path: String) throws {
         guard let kind = try FolderKind(path: path) else { return nil }
         self.kind = kind

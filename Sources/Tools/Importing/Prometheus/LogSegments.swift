@@ -11,7 +11,7 @@ struct LogSegments {
     /// Messages about segments that are missing between the others.
     private(set) var gaps: [String] = []
 
-    /// Whether there is neither a checkpoint nor the first segment.
+    /// Whether the beginning of the log is missing: there is no checkpoint, and the oldest segment is not number 0.
     private(set) var lacksBeginning = false
 
     private static let checkpointPrefix = "checkpoint."

@@ -2,9 +2,10 @@ internal import BlockInspection
 internal import MetricsModel
 internal import PrometheusBlocks
 
-/// The most recent samples of a Prometheus, which are only in its write-ahead log (WAL).
+/// The most recent samples of a Prometheus server, which are only in its write-ahead log (WAL).
 ///
-/// The WAL is complete without `chunks_head` and head snapshots, which only make the server start faster.
+/// No samples are taken from `chunks_head` or from head snapshots. Those files repeat data that is in the WAL, and only
+/// make the server start faster.
 struct PrometheusLog {
     let days: [SourceDay]
     let deletionCount: Int
@@ -34,8 +35,9 @@ struct PrometheusLog {
             range: context.range
         )
         let path = directory + "/" + Self.folderName
-        // Read `chunks_head` before the WAL. A running server appends to both, so in the other order `chunks_head`
-        // could have newer samples, and the WAL would wrongly be reported as incomplete.
+        // Read the newest timestamp in `chunks_head` before replaying the WAL. The check below reports the WAL as
+        // incomplete if `chunks_head` has newer samples. A running server appends to both, so reading them in the other
+        // order could cause a false report.
         let reached = Self.newestChunkTime(in: directory)
         try Self.replay(path, isLate: false, into: &replay, context: context, progress: progress)
         let late = directory + "/" + Self.lateFolderName

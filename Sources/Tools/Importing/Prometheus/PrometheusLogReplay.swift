@@ -52,7 +52,7 @@ struct PrometheusLogReplay {
     /// than any series defined in the WAL, the part that defined its series is missing.
     var lacksNewestSeries: Bool { highestLateOrphan > byReference.keys.max() ?? 0 }
 
-    /// The time up to which blocks and log have samples.
+    /// The latest time that the blocks or the in-order samples of the log reach.
     var newestTime: Int64 { series.reduce(endOfBlocks) { max($0, $1.newest ?? .min) } }
 
     /// - Parameter isLate: Whether the record is from the log of out-of-order samples.

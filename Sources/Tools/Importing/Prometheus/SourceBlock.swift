@@ -32,14 +32,15 @@ struct SourceBlock {
     /// A string that changes with the block's content; only the tombstones of a block can change.
     var version: String { "\(meta.id):\(tombstonesSize ?? 0)" }
 
-    /// The number of chunks for each day that has samples in a range.
+    /// Counts the block's chunks within `range`, by day number.
     ///
     /// The counts come from the index, because the time range in `meta.json` does not always cover all chunks.
     func chunkCounts(within range: TimeRange) throws -> [Int64: Int] {
         let index = try IndexReader(OpenFile.required(file(PrometheusBlockLayout.indexFile)))
         var series = IndexedSeries()
         var counts: [Int64: Int] = [:]
-        // Neighbouring chunks mostly have the same day, and are counted together.
+        // Consecutive chunks usually belong to the same day. Count them in `run`, and update the dictionary only when
+        // the day changes.
         var run: (day: Int64, count: Int) = (0, 0)
         var hasDamage = false
         for number in 0..<index.seriesCount {
@@ -132,8 +133,8 @@ struct SourceBlock {
 
     /// Returns the selectors to apply to the series of a block with the given external labels.
     ///
-    /// A selector that contradicts the external labels is dropped. The remaining selectors lose their matchers on those
-    /// labels.
+    /// A selector that does not match the external labels is dropped. In the remaining selectors, the matchers on
+    /// external labels are removed.
     private static func selectors(
         _ selectors: [[LabelMatcher]],
         forSeriesWith external: Labels
@@ -155,7 +156,8 @@ struct SourceBlock {
         return "block \(meta.id): \(what) left out: \(damage.error)"
     }
 
-    /// The day numbers from `first` through `last`, clamped to `range`; nil if they do not overlap it.
+    /// The numbers of the days that the times `first...last` cover within `range`; nil if these times lie outside
+    /// `range`.
     private func days(
         _ first: Int64,
         _ last: Int64,

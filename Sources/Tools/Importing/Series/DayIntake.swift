@@ -21,7 +21,9 @@ final class DayIntake {
     private let fail: (String) -> Void
 
     private static let maximumLabelNames = 100_000
-    /// The maximum bytes of a series' labels regardless of the tenant's limits, so that they fit in a block's page.
+    /// The maximum total size in bytes of a series' labels, regardless of the tenant's limits.
+    ///
+    /// It ensures that the labels fit in one page of a block.
     private static let maximumKeySize = 512 << 10
     /// The maximum number of characters of a series' labels that a message quotes.
     private static let quotedLength = 200

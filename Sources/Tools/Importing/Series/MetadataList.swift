@@ -14,7 +14,9 @@ struct MetadataList {
     /// The entries, in order of name.
     var entries: [MetricMetadata] { MetricMetadata.merge([Array(byName.values)]) }
 
-    /// - Returns: Whether the entry is kept.
+    /// Adds an entry, replacing any earlier entry for the same metric.
+    ///
+    /// - Returns: false if the entry is refused, because it is not storable or the list is full.
     mutating func add(_ entry: MetricMetadata) -> Bool {
         let name = ByteString(entry.name)
         guard entry.isStorable, byName.count < Self.maximumCount || byName[name] != nil else {

@@ -69,8 +69,8 @@ struct ReplicaMerge {
             let length = (after ?? range.end) - (before ?? range.start)
             guard length > interval + (isInner ? interval / 2 : interval / 10) else { continue }
             // Use only samples that are at least half an interval away from the edges of the gap. A timestamp marks
-            // only the start of a scrape, so two replicas may have read close samples in the opposite order of their
-            // timestamps.
+            // only the start of a scrape. So if two replicas have samples close in time, the sample with the earlier
+            // timestamp may hold the later value.
             let first = before.map { time in
                 replica.times.partitioningIndex { $0 - time > interval / 2 }
             }
@@ -141,9 +141,11 @@ private struct Line {
 
     /// Whether filling a gap with this replica's samples would create a counter reset that this replica does not have.
     ///
+    /// A false reset of this kind means that the replicas count different things. For example, each Prometheus replica
+    /// has its own values for the metrics that describe Prometheus itself.
+    ///
     /// `run` holds the indexes of the samples to insert, and `before` and `after` are the values on either side of the
-    /// gap. Such a reset means that the replicas count different things. For example, each Prometheus replica has its
-    /// own values for its metrics about itself.
+    /// gap.
     func invents(resetWith run: Range<Int>, between before: Double, _ after: Double) -> Bool {
         let (first, last) = (run.lowerBound, run.upperBound - 1)
         let risesInto = first > 0 && values[first - 1] <= values[first]

@@ -3,9 +3,11 @@ internal import MetricsModel
 extension SampleColumns {
     /// Whether the values alternate between up to `limit` counters, as when several senders write to one series.
     ///
-    /// The method sorts the values into counters. Each value continues the counter whose last value is the closest one
-    /// at or below it. If there is no such counter, the value begins a new counter. With real resets, the series
-    /// decreases only once for each new counter. With interleaved counters, it decreases many times.
+    /// The method assigns each value to a presumed counter. It chooses the counter whose last value is the highest one
+    /// that does not exceed the new value. If all last values are higher, the value begins a new counter.
+    ///
+    /// It then compares the number of counters with the number of times that the series decreases. With real resets,
+    /// the series decreases only once for each new counter. With interleaved counters, it decreases far more often.
     func jumpsBetweenCounters(atMost limit: Int) -> Bool {
         guard histograms.values.first?.resetHint != .gauge else { return false }
         // The last value of each counter, descending.

@@ -31,7 +31,7 @@ extension SampleColumns {
         keepHistograms(at: times.indices.filter { !timestamps.has(times[$0]) })
     }
 
-    /// Removes the histograms that no block can hold.
+    /// Removes the histograms that are invalid or too large for a block.
     mutating func removeUnstorable(onRemoval: (Int64) -> Void) {
         guard !isStorable else { return }
         let kept = histograms.values.indices.filter { index in
@@ -57,9 +57,9 @@ extension SampleColumns {
         histograms.isEmpty ? timestamps : (timestamps + histograms.timestamps).sorted()
     }
 
-    /// The time of the first sample at or after a time.
+    /// The timestamp of the first sample at or after `time`; nil if there is none.
     ///
-    /// The columns must be in order.
+    /// The columns must be sorted by time.
     func firstTime(notBefore time: Int64) -> Int64? {
         let float = timestamps[timestamps.partitioningIndex { $0 >= time }...].first
         let times = histograms.timestamps

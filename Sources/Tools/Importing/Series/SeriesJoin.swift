@@ -19,7 +19,9 @@ struct SeriesJoin {
     private(set) var repeated = 0
 
     private static let maximumReplicas = 64
-    /// Duplicates are first removed when a series reaches this many samples, and again whenever its size doubles.
+    /// The sample count at which duplicates are first removed from a series that is being joined.
+    ///
+    /// They are removed again each time the count doubles.
     private static let firstCleaning = 1 << 16
 
     init(_ sorter: PieceSorter) throws {

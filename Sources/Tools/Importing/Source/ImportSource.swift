@@ -1,9 +1,9 @@
 package import MetricsModel
 
-/// History that can be imported, one UTC day of one tenant at a time.
+/// A source of historical samples, which are imported one UTC day of one tenant at a time.
 ///
-/// A source only reads. The ``Importer`` selects, relabels, checks, sorts, merges and stores. One task makes all calls,
-/// one after the other.
+/// A source only reads the data. The ``Importer`` then selects, relabels, checks, sorts, merges and stores it. A single
+/// task calls the methods of a source, one after the other.
 package protocol ImportSource: AnyObject {
     /// A phrase that completes the message "SOURCE is …", such as `a data directory of Prometheus with 12 blocks`.
     var description: String { get }
@@ -16,14 +16,14 @@ package protocol ImportSource: AnyObject {
     /// - Throws: If nothing can be imported. The description of the error is shown.
     func days(for context: ImportContext) async throws -> [SourceDay]
 
-    /// Gives the series of a day to `receive`, and reports the progress to the context.
+    /// Passes the series of a day to `receive`, and reports the progress to the context.
     ///
     /// Series may come in any order and several times, even with the same samples. Samples outside the day are ignored.
     /// The importer reads days in order of tenant and time, and may skip some days.
     ///
     /// - Throws: Any error that `receive` throws, or an error if the day cannot be read. Nothing of the day is stored
-    ///   then, and the import continues with the next day. To store the rest of the day, call
-    ///   ``ImportContext/fail(_:)`` instead.
+    ///   then, and the import continues with the next day. To skip only a damaged part of the day, call
+    ///   ``ImportContext/fail(_:)`` instead of throwing.
     func read(
         _ day: SourceDay,
         for context: ImportContext,
@@ -35,7 +35,7 @@ package protocol ImportSource: AnyObject {
 package struct SourceDay: Sendable, Hashable {
     /// The tenant of the day; nil if the source has no tenants.
     package var tenant: TenantID?
-    /// Days since 1970-01-01; negative before.
+    /// The number of days since 1970-01-01; negative for days before that date.
     package var number: Int64
     /// How much there is to read compared with the other days, in any unit, such as bytes.
     package var work: Int
@@ -79,7 +79,7 @@ package struct SourceSeries: Sendable {
     package var labels: Labels
     /// The labels that identify the server that collected the series, like Thanos' external labels.
     ///
-    /// They replace labels of the same name.
+    /// An external label replaces a label of the same name in ``labels``.
     package var externalLabels: Labels
     /// The samples, preferably in time order.
     ///

@@ -5,7 +5,7 @@ package import MetricsModel
 /// It collects samples by series in bounded memory, and writes them compressed to a temporary file. If samples of a
 /// series have the same timestamp, the first one is kept.
 package final class SampleSpill {
-    /// A series of the spill; valid until the next call of ``SampleSpill/series(key:)``.
+    /// A handle to a series in the spill; valid until the next call of ``SampleSpill/series(key:)``.
     package struct Series {
         fileprivate let index: Int
     }

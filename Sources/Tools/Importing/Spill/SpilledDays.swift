@@ -3,9 +3,10 @@ internal import MetricsModel
 /// The temporary file of a ``SampleSpill``.
 ///
 /// Each write appends an extent (a contiguous byte range) for each day that has new pieces. An extent begins with the
-/// range of the day's previous extent, so only the last range is kept in memory.
+/// byte range of the day's previous extent, so a day's extents form a linked list. Only the range of each day's last
+/// extent is kept in memory.
 struct SpilledDays {
-    /// The samples are spread over too many days.
+    /// The error that the samples are spread over too many days.
     struct TooManyDays: Error, CustomStringConvertible {
         var description: String {
             "the source has samples on more than \(maximumDays) days; check the unit of its timestamps"
@@ -53,7 +54,7 @@ struct SpilledDays {
         guard days.count <= Self.maximumDays else { throw TooManyDays() }
     }
 
-    /// Writes what was added.
+    /// Appends the pending pieces of each day to the file.
     mutating func write() throws {
         let seed = TenantSeed(.anonymous)
         for number in Array(days.keys) {

@@ -2,7 +2,7 @@ internal import Glibc
 
 /// A temporary file that is unlinked at once, so that it disappears even if the process crashes.
 final class TemporaryFile {
-    /// The file cannot be made, written or read.
+    /// The error that the file cannot be created, written or read.
     struct Failure: Error, CustomStringConvertible {
         let directory: String
         let code: Int32

@@ -15,9 +15,9 @@ struct DayLease {
     /// The number of failed attempts after which the user is told that the import is waiting.
     private static let silentAttempts = 4
 
-    /// Waits until the lease is free.
+    /// Waits until the day's lease is free, and acquires it.
     ///
-    /// The lease of a killed process expires.
+    /// If the holder of the lease was killed, the wait ends when its lease expires.
     init(
         of day: ImportDay,
         in store: any ImportStore,
@@ -60,7 +60,7 @@ struct DayLease {
 
     /// Releases the lease, even in a cancelled task.
     ///
-    /// Errors are ignored, because the lease then expires.
+    /// Errors are ignored, because a lease that is not released expires by itself.
     func release() async {
         await Task { [store, lease] in try? await store.releaseLease(lease) }.value
     }

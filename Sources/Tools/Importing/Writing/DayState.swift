@@ -9,7 +9,9 @@ struct DayState {
     var blocks: [BlockRecord] = []
     /// All deletion requests that overlap the day, processed ones included.
     var deletions: [SeriesDeletion] = []
-    /// The number of the newest deletion request that is no longer pending, and so does not apply to imported samples.
+    /// The number of the newest deletion request that is no longer pending.
+    ///
+    /// Requests up to this number do not apply to the imported samples.
     var deletionsSeen: Int64 = 0
 
     /// How many of the tenant's newest deletion requests are searched to find `deletionsSeen`.

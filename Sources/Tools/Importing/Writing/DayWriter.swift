@@ -22,11 +22,11 @@ struct DayWriter {
     let now: Int64
     /// The counts of the completed blocks and of the skipped data.
     private(set) var counts = ImportCounts()
-    /// The first series that is skipped because the store has it from another source.
+    /// The first series that was skipped because the store already has samples of that series from another source.
     private(set) var conflict: Labels?
     /// The first series that is skipped because it cannot be compared with unflushed samples in a stopped server's log.
     private(set) var unchecked: Labels?
-    /// The first counter that seems to have had several senders in the source itself.
+    /// The first imported series whose values seem to mix the counters of several senders.
     private(set) var mixture: Labels?
     /// The catalog state of the day, including the newly written blocks.
     private(set) var state: DayState?
@@ -146,8 +146,9 @@ struct DayWriter {
 
     /// Whether a series seems to mix the values of several counters.
     ///
-    /// A gauge that drifts upwards looks like a mix of many counters. So the check allows for at most two counters,
-    /// unless the series has a counter's name or has only histograms.
+    /// A gauge that drifts upwards looks like a mix of many counters. To avoid reporting gauges, the check normally
+    /// detects only a mix of two counters. It detects a mix of up to 32 if the series has a counter's name or has only
+    /// histograms.
     private func isMixture(_ samples: SampleColumns, of labels: Labels) -> Bool {
         let isCounter =
             samples.values.isEmpty || ReplicaMerge(labels, range: day.taken).isNamedAsCounter

@@ -9,8 +9,9 @@ struct LiveSamples {
     /// For the tenant that was flushed last, the time range of each series that remains in a stopped server's log.
     private(set) var logged: [Fingerprint: TimeRange] = [:]
 
-    /// The time in milliseconds after which the ingesters are asked to flush again, if senders may still write to the
-    /// day being imported.
+    /// The time in milliseconds after which the ingesters are asked to flush again.
+    ///
+    /// The flush is repeated only if the imported day is so recent that clients may still be writing to it.
     private static let freshTime: Int64 = 10_000
 
     init(_ settings: ImportSettings) { self.settings = settings }

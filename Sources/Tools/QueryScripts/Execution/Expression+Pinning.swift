@@ -21,7 +21,7 @@ extension Expression {
         }
     }
 
-    /// Adds `@` to all selectors and subqueries without one.
+    /// Returns the expression with `@ time` added to each selector and subquery that has no `@` modifier.
     func pinned(at time: Int64) -> Expression {
         switch self {
         case .number, .string: return self
@@ -57,10 +57,11 @@ extension Expression {
 }
 
 extension TimeShift {
-    /// Adds `@` if there is none.
+    /// Adds an `@` modifier if there is none.
     ///
     /// If the offset is an arithmetic expression, it is put in parentheses. Without them, printing the query and
-    /// parsing it again could change its meaning: `offset --2m * 2` becomes `offset 2m * 2`.
+    /// parsing it again could change its meaning. For example, `a offset --2m * 2` has an offset of 4 minutes. It would
+    /// be printed as `a offset 2m * 2`, which parses as `(a offset 2m) * 2`.
     fileprivate mutating func pin(at time: Int64) {
         if at == nil { at = .timestamp(time) }
         guard case .operation(var operation)? = offsetExpression, operation.left != nil,

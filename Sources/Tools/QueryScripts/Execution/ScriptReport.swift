@@ -1,6 +1,6 @@
 /// The result of running a script.
 public struct ScriptReport: Sendable {
-    /// Cases that passed in every storage.
+    /// The number of cases that passed in every storage.
     public internal(set) var passed = 0
     /// The failures, in order of the script.
     public internal(set) var failures: [ScriptFailure] = []

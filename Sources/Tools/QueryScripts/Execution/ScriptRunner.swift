@@ -7,7 +7,7 @@ public import Querying
 /// Each case runs over every storage and in several variants (``ScriptVariant``). It passes if all of them give
 /// the expected result.
 public struct ScriptRunner: Sendable {
-    /// The features that the scripts of Prometheus expect: the whole language, delayed name removal, start
+    /// The query features that Prometheus' test scripts expect: all PromQL syntax, delayed name removal and start
     /// timestamps.
     public static let standardFeatures = QueryFeatures(
         language: .all,

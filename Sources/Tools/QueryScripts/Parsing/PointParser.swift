@@ -47,7 +47,9 @@ enum PointParser {
         return repetitions
     }
 
-    /// - Returns: Whether the text is a point of any kind.
+    /// Reads one item of a list of points, such as `2+3x4`, and appends the points that it stands for.
+    ///
+    /// - Returns: false if the text at the cursor is not a valid item.
     private static func expand(
         _ cursor: inout ScriptCursor,
         into points: inout [ScriptPoint]

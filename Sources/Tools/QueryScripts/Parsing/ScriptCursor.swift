@@ -17,9 +17,9 @@ struct ScriptCursor {
         return true
     }
 
-    /// Reads everything up to and including a fixed text.
+    /// Reads everything up to and including the first occurrence of `mark`.
     ///
-    /// Returns nil and reads nothing if it does not occur.
+    /// If `mark` does not occur, the method reads nothing and returns nil.
     mutating func take(through mark: String) -> Substring? {
         var end = rest.startIndex
         while end < rest.endIndex {

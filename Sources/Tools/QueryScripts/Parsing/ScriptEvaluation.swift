@@ -41,7 +41,7 @@ struct ScriptEvaluation {
         }
     }
 
-    /// The maximum number of points that a series can have.
+    /// The maximum number of points that an expected series can have: one for each step of the evaluation.
     var maximumPoints: Int64 {
         let range: (start: Int64, end: Int64, step: Int64)
         if let rangeVectorTimes {

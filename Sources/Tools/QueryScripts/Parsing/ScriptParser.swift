@@ -2,7 +2,7 @@
 struct ScriptParser {
     /// The name of the script, for errors.
     private let name: String
-    /// The lines, without white space at both ends.
+    /// The lines of the script, with leading and trailing white space removed.
     ///
     /// Comments are replaced by empty lines.
     private let lines: [String]
@@ -10,7 +10,8 @@ struct ScriptParser {
 
     init(_ text: String, name: String) {
         self.name = name
-        // Splits bytes, because a carriage return and the line feed after it are a single character in Swift.
+        // Split the UTF-8 bytes rather than the characters, because Swift treats a carriage return followed by a line
+        // feed as a single character.
         let lines = text.utf8.split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false)
         self.lines = lines.map { line in
             let trimmed = Self.trimmed(Substring(line))
@@ -18,7 +19,7 @@ struct ScriptParser {
         }
     }
 
-    /// A text without white space at both ends.
+    /// Returns the text with leading and trailing white space removed.
     static func trimmed(_ text: some StringProtocol) -> String {
         let start = text.drop { $0.isWhitespace }
         guard let end = start.lastIndex(where: { !$0.isWhitespace }) else { return "" }

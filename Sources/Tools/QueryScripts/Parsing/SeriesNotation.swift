@@ -30,7 +30,7 @@ package enum SeriesNotation {
         }
     }
 
-    /// The labels of a series without its points.
+    /// Parses the labels of a series, such as `up{job="api"}`.
     package static func labels(_ metric: String) throws -> Labels {
         try series(metric, "_", from: 0, step: 1).labels
     }

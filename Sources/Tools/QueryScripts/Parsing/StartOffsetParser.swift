@@ -42,9 +42,9 @@ enum StartOffsetParser {
 }
 
 extension ScriptCursor {
-    /// Reads a number with one unit, or 0 without a unit, and returns milliseconds.
+    /// Reads a duration with an optional sign, such as `-30s`, and returns it in milliseconds.
     ///
-    /// It may have a sign.
+    /// The duration must have exactly one unit, except that 0 needs none.
     fileprivate mutating func offset() -> Int64? {
         var cursor = self
         let isNegative = cursor.accept("-")

@@ -7,7 +7,7 @@ enum TextRule: CustomStringConvertible {
     /// A part of the text matches the expression.
     case matches(pattern: String, RegularExpression)
 
-    /// Reads the rest of a line such as `expect warn`.
+    /// Parses the text that follows a directive such as `expect warn`: `msg: …`, `regex: …` or nothing.
     init(_ text: String) throws(SyntaxFault) {
         if text.isEmpty {
             self = .any

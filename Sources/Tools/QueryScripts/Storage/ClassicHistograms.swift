@@ -8,7 +8,7 @@ struct ClassicHistograms {
         var buckets: [(bound: Double, count: Double)] = []
         var count: Double?
         var sum = 0.0
-        /// Whether there are only staleness markers.
+        /// Whether all values of the histogram at this time are staleness markers.
         var isStale = true
     }
 
@@ -20,7 +20,7 @@ struct ClassicHistograms {
 
     /// The series of one classic histogram, combined into its values at each point.
     private struct Group {
-        /// The line number of the last series, from 1.
+        /// The line number, starting at 1, of the histogram's last series in the script.
         var line: Int
         var parts: [Parts?]
     }

@@ -82,7 +82,7 @@ final class HeadIngester: IngesterClient {
         )
     }
 
-    /// Cuts all samples before a time (ms) and returns them as blocks, one for each window.
+    /// Cuts all samples before `end`, a time in milliseconds, and returns them as blocks, one for each window.
     func flush(before end: Int64) throws -> [NewBlock] {
         try head.withLock { head in
             guard head.beginCut(id: 1, before: end) else { return [] }

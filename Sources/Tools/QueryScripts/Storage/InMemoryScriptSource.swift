@@ -5,7 +5,8 @@ internal import Querying
 /// Evaluates each query twice over samples in memory: once with only the samples in the planned time ranges, and once
 /// with all samples.
 ///
-/// The results must be equal bit for bit, because a plan must name everything that a query needs.
+/// The two results must be equal bit for bit. A difference means that the query plan omits samples that the query
+/// needs.
 struct InMemoryScriptSource: ScriptSource {
     /// The series, sorted by labels.
     let series: [SeriesSamples]

@@ -20,7 +20,7 @@ extension SampleColumns {
 }
 
 extension [Int64] {
-    /// The indexes of the ascending times that are in a range.
+    /// The indexes of the timestamps that lie in `range`; the timestamps must be in ascending order.
     fileprivate func indexes(in range: TimeRange) -> Range<Int> {
         let start = firstIndex { $0 >= range.start } ?? count
         let end = firstIndex { $0 >= range.end } ?? count

@@ -23,7 +23,7 @@ extension HistogramColumns {
 extension Histogram {
     /// Whether this histogram could follow `before` in the same chunk as a later state of the same counter.
     ///
-    /// That requires the same bucket bounds, and no bucket count that has decreased.
+    /// This requires that both have the same bucket bounds, and that no bucket count has decreased.
     fileprivate func continues(_ before: Histogram) -> Bool {
         before.resetHint != .gauge && !before.isStaleMarker && !isStaleMarker
             && hasBounds(of: before) && !isReset(after: before)
