@@ -15,7 +15,7 @@ package final class LimitsInForce: Sendable {
         var reasons: [String]
     }
 
-    /// The mutable state; each update holds its lock, so updates run one at a time.
+    /// The mutable state, which an update locks so that updates run one at a time.
     ///
     /// Readers use a copy of the state and do not wait for this lock.
     private struct Work {
@@ -72,13 +72,14 @@ package final class LimitsInForce: Sendable {
 
     /// Whether the overrides file is valid.
     ///
-    /// Compaction applies no retention while it is invalid, because the edit may have been meant to extend a retention.
+    /// While the file is invalid, compaction does not apply retention, because the faulty edit may have been meant to
+    /// extend a retention period.
     package var isFileValid: Bool {
         get { certainty.withLock { $0.isFileValid } }
         set { certainty.withLock { $0.isFileValid = newValue } }
     }
 
-    /// Puts the overrides of a changed file in force, and keeps those of the store.
+    /// Puts the overrides from a changed file in force, and keeps the overrides from the store.
     @Sendable package func apply(_ file: TenantOverrides) {
         work.withLock { work in
             var overrides = file
@@ -91,9 +92,9 @@ package final class LimitsInForce: Sendable {
 
     /// Applies override rows from the store, unless newer versions are already in force.
     ///
-    /// - Parameter version: nil if `rows` is only a subset of the store's rows. Otherwise `rows` is complete, and it
-    ///   replaces all stored limits in memory whose version is at most `version`. Such limits are replaced even by an
-    ///   older row, and they are removed if their tenant has no row.
+    /// - Parameter version: nil if `rows` is only a subset of the store's rows. Otherwise `rows` is complete. In that
+    ///   case, if a tenant's stored limits in memory have a version of at most `version`, the tenant's row replaces
+    ///   them even if the row is older. If that tenant has no row, its stored limits are removed from memory.
     /// - Returns: The rows that this version of Engram does not fully understand.
     func apply(
         stored rows: [TenantOverridesRow],

@@ -186,10 +186,10 @@ package struct TenantOverrides: Sendable, Equatable {
 
     /// The limits of a tenant, with the names that Cortex gives them.
     ///
-    /// This includes the limits that the executable uses, and all that are set for the tenant. It omits the others,
-    /// because the process does not know which defaults other executables have.
+    /// The result includes the limits that this executable uses, and all limits that are overridden for the tenant. Any
+    /// other limit is omitted, because this process does not know its default in other executables.
     ///
-    /// - Parameter onlyOverrides: Omits the limits that are not set for the tenant.
+    /// - Parameter onlyOverrides: Omits the limits that are not overridden for the tenant.
     package func values(of tenant: String, onlyOverrides: Bool) -> [ShownLimit] {
         let entry = entries[tenant] ?? Entry(limits: defaults, names: [])
         return LimitKey.all.compactMap { key in

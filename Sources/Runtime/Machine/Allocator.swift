@@ -1,6 +1,8 @@
 internal import Glibc
 
-/// Calls into jemalloc and the kernel; the jemalloc calls do nothing if it is not linked.
+/// Wrappers for the memory controls of jemalloc and the kernel.
+///
+/// The jemalloc wrappers do nothing if jemalloc is not linked.
 enum Allocator {
     private typealias Control =
         @convention(c) (

@@ -36,9 +36,10 @@ package struct ControlGroup: Equatable {
         }
     }
 
-    /// The folders of one group and of the groups above it.
+    /// Returns the directories of one control group and of its ancestors.
     ///
-    /// - Parameter line: A line of `/proc/self/cgroup`, such as `4:cpu,cpuacct:/a/b`; version 2 names no controllers.
+    /// - Parameter line: A line of `/proc/self/cgroup`, such as `4:cpu,cpuacct:/a/b`. In cgroup v2, the list of
+    ///   controllers in the line is empty.
     private static func folders(of line: Substring, _ mounts: [Mount]) -> [String] {
         let fields = line.split(separator: ":", maxSplits: 2, omittingEmptySubsequences: false)
         guard fields.count == 3 else { return [] }
@@ -66,7 +67,7 @@ package struct ControlGroup: Equatable {
         return String(decoding: bytes, as: UTF8.self)
     }
 
-    /// A line of `/proc/self/mountinfo` for control groups.
+    /// A mounted control group hierarchy, parsed from a line of `/proc/self/mountinfo`.
     private struct Mount {
         /// The path of the group that is mounted.
         let root: [Substring]

@@ -19,11 +19,12 @@ package struct HostFacts: Sendable {
 
     /// The wildcard address to listen on.
     ///
-    /// It is `::` if the host has IPv6 and its sockets are dual-stack, or if the host has only IPv6. Otherwise it is
+    /// It is `::` if the host has IPv6 with dual-stack sockets, or if the host has only IPv6. Otherwise it is
     /// `0.0.0.0`.
     package static var wildcard: String {
-        // Check that `::` resolves with the default hints of `getaddrinfo`, which the HTTP server uses. These hints
-        // refuse every IPv6 address if the host has no IPv6 address other than loopback.
+        // Check that `::` resolves with the default hints of `getaddrinfo`, because the HTTP server resolves its
+        // address in the same way. With these hints, no IPv6 address resolves if the host's only IPv6 address is
+        // loopback.
         var resolved: UnsafeMutablePointer<addrinfo>?
         guard getaddrinfo("::", nil, nil, &resolved) == 0 else { return "0.0.0.0" }
         freeaddrinfo(resolved)

@@ -2,11 +2,14 @@ internal import Glibc
 
 /// Measures the resident memory of the process, so that it can shed load before it is killed.
 package enum ResidentMemory {
-    /// The assumed maximum growth of memory in bytes per millisecond, which determines when to measure again.
+    /// The fastest rate at which memory use is assumed to grow, in bytes per millisecond.
+    ///
+    /// The pause before the next measurement is computed from this rate.
     private static let fastestGrowth = 4 << 20
     private static let pauseMilliseconds = 4...1000
-    /// The memory limit in bytes below which transparent huge pages are disabled, because they would waste too much
-    /// memory.
+    /// The smallest memory limit, in bytes, at which the process may use transparent huge pages.
+    ///
+    /// With a lower limit, huge pages are disabled because they would waste too much memory.
     private static let hugePagesFrom = 2 << 30
 
     /// Starts a thread that keeps measuring resident memory until the process ends.

@@ -17,7 +17,7 @@ package final class Semaphore: @unchecked Sendable {
         semaphore.deallocate()
     }
 
-    /// Ends one wait, either the current or the next one.
+    /// Wakes the waiting thread; if no thread is waiting, the next wait returns at once.
     package func signal() { sem_post(semaphore) }
 
     package func wait() {

@@ -1,10 +1,10 @@
 internal import ClusterInterface
 internal import Glibc
 
-/// The clocks of the machine, and its random numbers.
+/// The machine's clocks and random number generator.
 ///
-/// No other type reads the wall clock. Code that makes decisions based on time gets a `ProcessClock`; code that
-/// only reads the time gets ``now()``.
+/// No other type reads the wall clock. Code that makes decisions based on time gets a `ProcessClock`; code that only
+/// reads the time gets ``now()``.
 package struct SystemClock: ProcessClock {
     private static let origin = ContinuousClock.now
 
@@ -20,7 +20,7 @@ package struct SystemClock: ProcessClock {
         return Double(time.tv_sec) + Double(time.tv_nsec) / 1e9
     }
 
-    /// Milliseconds since the first use.
+    /// The monotonic time in milliseconds since this property was first read in the process.
     package var uptime: Int64 { (ContinuousClock.now - Self.origin).milliseconds }
 
     package var wallClock: Int64 { Self.now() }

@@ -14,7 +14,7 @@ package enum SystemThread {
         init(_ run: @escaping () -> Void) { self.run = run }
     }
 
-    /// Runs a closure on a new thread, which ends with the closure.
+    /// Runs a closure on a new thread; the thread ends when the closure returns.
     package static func start(_ run: sending @escaping () -> Void) throws(Failure) {
         let body = Unmanaged.passRetained(Body(run))
         var thread = pthread_t()

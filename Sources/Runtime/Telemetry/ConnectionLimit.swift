@@ -32,7 +32,8 @@ package struct ConnectionLimit: Sendable {
 
     package mutating func noteClosed() {
         count -= 1
-        // Re-enable the warning only at half the limit, so that a server that stays near its limit warns only once.
+        // Re-enable the warning only when the count has fallen to half the limit, so that a server that stays near its
+        // limit warns only once.
         if count <= maximum / 2 { hasWarned = false }
     }
 }

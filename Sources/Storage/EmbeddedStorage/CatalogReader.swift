@@ -15,7 +15,7 @@ import Synchronization
 final class CatalogReader: Sendable {
     /// The read-only connection; nil once the store is closed.
     private let connection: Mutex<SQLiteConnection?>
-    /// A dedicated thread for catalog reads, so that they never keep the store's threads from reading blocks.
+    /// A dedicated thread for catalog reads, so that catalog reads never occupy the threads that read blocks.
     private let thread = BlockingPool([()])
     private let rows = Mutex(CatalogRows())
     private let deletions = Mutex(KeptDeletions())
@@ -82,7 +82,9 @@ final class CatalogReader: Sendable {
     /// Records that this process may have committed something.
     func noteCommit() { ownCommits.add(1, ordering: .sequentiallyConsistent) }
 
-    /// The current version of the file; changes of other processes may be seen with a delay.
+    /// Returns the file's current `data_version`.
+    ///
+    /// A change by another process may take up to `foreignChangesWithin` to show.
     private func version() throws -> Int64 {
         let commits = ownCommits.load(ordering: .sequentiallyConsistent)
         let now = ContinuousClock.now
@@ -91,8 +93,8 @@ final class CatalogReader: Sendable {
         {
             return seen.version
         }
-        // Read the version after the commit count and the time. The cached version is then at least as recent as the
-        // count and the time that are stored with it.
+        // Read the version only after `commits` and `now`. This order ensures that the cached version reflects every
+        // commit counted in `commits`, and every change made before `now`.
         let version = try use { try Self.version($0) }
         latest.withLock { $0 = SeenVersion(version: version, commits: commits, time: now) }
         return version

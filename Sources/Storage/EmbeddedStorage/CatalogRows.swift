@@ -34,9 +34,10 @@ struct CatalogRows {
     /// Returns the time range to read and cache for a requested range.
     ///
     /// The result consists of whole days, so that it still covers a query's range as that range advances with the
-    /// clock. The result also includes the range that is already cached, so that queries of different lengths do not
-    /// evict each other's rows. Whenever the cached range grows, its length at least doubles. Otherwise a query that
-    /// reads a year day by day would read the rows of all earlier days again for each new day.
+    /// clock. If those days overlap or adjoin the range that is already cached, the result includes the cached range
+    /// too, so that queries of different lengths do not evict each other's rows. Whenever the cached range grows, its
+    /// length at least doubles. Without the doubling, a query that reads a year day by day would read the rows of all
+    /// earlier days again for each new day.
     func toCover(_ tenant: TenantID, _ range: TimeRange, version: Int64) -> TimeRange {
         let days = range.wholeDays
         guard version == self.version, let covered = tenants[tenant]?.range,
@@ -83,7 +84,7 @@ extension TimeRange {
         start <= other.start && other.end <= end
     }
 
-    /// The UTC days that this range touches.
+    /// This range, extended at both ends to whole UTC days.
     fileprivate var wholeDays: TimeRange {
         let day: Int64 = 86_400_000
         func floor(_ time: Int64) -> Int64 {

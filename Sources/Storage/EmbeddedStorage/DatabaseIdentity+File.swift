@@ -4,8 +4,8 @@ internal import Glibc
 extension DatabaseIdentity {
     /// Derives the identity of an SQLite file from its inode, its device and the kernel's boot ID.
     ///
-    /// A copy of the file has a different inode. In a snapshot of the disk it has the same inode, but the device or the
-    /// boot ID differs.
+    /// The identity distinguishes the file from its copies. An ordinary copy has a different inode. A copy in a disk
+    /// snapshot has the same inode, but the device or the boot ID differs.
     init(file path: String) throws(StoreError) {
         var status = stat()
         guard stat(path, &status) == 0 else {

@@ -14,13 +14,14 @@ package struct EmbeddedSettings: Sendable {
     package var foreignChangesWithin: Duration = .zero
     /// Whether this process is a long-running writer of blocks, such as a server or a compaction.
     ///
-    /// A file has one main writer at a time; opening it as a second main writer throws ``StoreInUse``. Only the main
-    /// writer copies the write-ahead log into the file, so other processes should only read or change a few rows.
+    /// A file has one main writer at a time; opening it as a second main writer throws ``StoreInUse``. Other processes
+    /// should only read, or change just a few rows. Large writes by those processes would pile up in SQLite's
+    /// write-ahead log, because only the main writer copies that log into the file.
     package var isMainWriter = false
 
     package init() {}
 
-    /// The settings for the only process that stores samples in a file.
+    /// The settings for a process that is the only one to store samples in the file.
     package static var alone: EmbeddedSettings {
         var settings = EmbeddedSettings()
         settings.isMainWriter = true
@@ -30,7 +31,7 @@ package struct EmbeddedSettings: Sendable {
     }
 }
 
-/// Another process is the main writer of a store's file.
+/// The error thrown when another process is already the main writer of a store's file.
 package struct StoreInUse: Error, CustomStringConvertible {
     package let path: String
 

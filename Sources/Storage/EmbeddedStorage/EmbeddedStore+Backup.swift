@@ -77,7 +77,8 @@ extension EmbeddedStore {
     /// backup.
     ///
     /// The log stamp is a number that increases as the ingester's write-ahead log grows. If a log's stamp is smaller
-    /// than the stamp in the store, the log is treated as an outdated copy.
+    /// than the stamp in the store, the log is treated as an outdated copy. Without the reset, this check could refuse
+    /// the log in a backup, because that log is copied before the store.
     package func forgetLogStamp() async throws {
         try await write(.cluster) { _ = try $0.execute("update cluster set log_stamp = 0") }
     }

@@ -59,7 +59,8 @@ package final class EmbeddedStore: SQLStore, RoleStore {
         await readers.close(finishesWaiting: true)
         await catalog.close()
         if let lock {
-            // After this checkpoint the file is complete without its log, even while another process has it open.
+            // After this checkpoint, the database file holds all data without its write-ahead log, even if another
+            // process still has the file open.
             _ = try? await writer.run { try $0.execute("pragma wal_checkpoint(truncate)") }
             await writer.close(finishesWaiting: true)
             lock.release()

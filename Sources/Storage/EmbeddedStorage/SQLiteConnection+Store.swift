@@ -4,8 +4,9 @@ import StorageSchema
 
 /// The connections of a store.
 extension SQLiteConnection {
-    /// The size in bytes to which the main writer truncates SQLite's write-ahead log; a large transaction can exceed it
-    /// temporarily.
+    /// The size in bytes to which the main writer truncates SQLite's write-ahead log.
+    ///
+    /// During a large transaction, the log can temporarily grow beyond this size.
     private static let logSize = 16 << 20
     /// The log size in bytes at which the main writer checkpoints the log into the database file.
     private static let copiedLogSize = 4 << 20
@@ -20,9 +21,9 @@ extension SQLiteConnection {
             isReadOnly: false,
             busyTimeout: settings.busyTimeout
         )
-        // Pages are large because SQLite makes a system call for each page that it reads, and most reads are of whole
-        // slabs. Incremental auto-vacuum lets the file shrink after blocks were removed. An existing file keeps its
-        // settings.
+        // Pages are large because SQLite makes a system call for each page that it reads, and most reads fetch whole
+        // slabs (64 KiB rows of block bytes). Incremental auto-vacuum lets the file shrink after blocks have been
+        // removed. An existing file keeps its settings.
         if try connection.number("pragma page_count") == 0 {
             try connection.run("pragma page_size = 16384; pragma auto_vacuum = incremental")
         }
@@ -54,8 +55,8 @@ extension SQLiteConnection {
             isReadOnly: true,
             busyTimeout: settings.busyTimeout
         )
-        // Use a page cache of only 256 KiB. All block bytes pass through it, so reads are faster if it fits into the
-        // CPU cache.
+        // Use a page cache of only 256 KiB. All block bytes pass through the page cache, so reads are faster if the
+        // page cache fits into the CPU cache.
         try connection.run("pragma cache_size = -256")
         return connection
     }
@@ -67,7 +68,8 @@ extension SQLiteConnection {
 
     /// Switches the file to WAL mode, retrying until the deadline.
     ///
-    /// If several connections do this at the same time, SQLite refuses all but one without waiting.
+    /// Retries are needed because, if several connections switch at the same time, SQLite refuses all but one without
+    /// waiting.
     ///
     /// - Returns: The journal mode of the file.
     private func startLog(until deadline: ContinuousClock.Instant) throws -> String? {

@@ -39,7 +39,7 @@ final class SQLiteStatement {
 
     /// Binds the values to the statement's parameters in order, and calls `body`.
     ///
-    /// SQLite copies all values except `.bytes`, which are only bound while `body` runs.
+    /// SQLite copies every value except `.bytes` values. Those are not copied, and stay bound only while `body` runs.
     private func bind(_ values: ArraySlice<SQLValue>, _ body: () throws -> Void) throws {
         var rest = values
         while let value = rest.popFirst() {

@@ -1,7 +1,7 @@
 import ClusterInterface
 import StorageSchema
 
-/// Reads the slabs of one block, which are the rows that hold its bytes, within a transaction.
+/// Reads one block's slabs within a transaction; a slab is a table row that holds a part of the block's bytes.
 struct SlabReader {
     let block: BlockRecord
     let connection: SQLiteConnection

@@ -1,9 +1,9 @@
 internal import Glibc
 
-/// The error for a store file that is not writable, for example after root has replaced it with a backup.
+/// The error for a store file that is not writable, for example after the root user has replaced it with a backup.
 ///
-/// Without this check, SQLite would silently open the file read-only, and the problem would go unnoticed until the
-/// first flush failed.
+/// If Engram did not check for this, SQLite would silently open the file read-only, and the problem would go unnoticed
+/// until the first flush failed.
 struct UnwritableStore: Error, CustomStringConvertible {
     let description: String
 

@@ -9,8 +9,8 @@ internal import Telemetry
 ///
 /// Checksums are verified on every read. A damaged record is dropped, and the query reads the store instead. Files are
 /// never synced, because the checksums also detect a write that was interrupted by a power failure. After a failed
-/// write the cache stops writing for a while. If the disk is full it also deletes its oldest file, because the
-/// write-ahead log may be on the same disk.
+/// write, the cache stops writing for a while. If the disk is full, the cache also deletes its oldest file to make room
+/// for the write-ahead log, which may be on the same disk.
 package final class BlockFileCache: BlockBytesCache {
     /// The maximum number of bytes that may wait to be written.
     ///
@@ -40,7 +40,7 @@ package final class BlockFileCache: BlockBytesCache {
     private let state: Mutex<State>
     /// The queue for blocking reads; each query uses at most one of the queue's threads.
     private let readers = DispatchQueue(label: "engram-block-cache", attributes: .concurrent)
-    /// Runs everything that changes files.
+    /// The serial queue on which all changes to the cache's files are made.
     private let writer = DispatchQueue(label: "engram-block-cache-writer")
 
     /// Opens a cache directory.
@@ -221,7 +221,7 @@ package final class BlockFileCache: BlockBytesCache {
         }
     }
 
-    /// Reads the start of each record in the existing files; runs on the writer's queue.
+    /// Rebuilds the index from the record headers in the existing files; runs on the writer's queue.
     private func load() {
         for number in directory.files() {
             guard let file = directory.open(number), let size = file.size else { continue }

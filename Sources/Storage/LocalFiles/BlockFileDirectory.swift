@@ -34,7 +34,7 @@ final class BlockFileDirectory: Sendable {
 
     /// Deletes a file.
     ///
-    /// Reads that have it open are not affected.
+    /// Reads that already have the file open are not affected.
     func remove(_ number: UInt64) { unlink(path(number)) }
 
     private func path(_ number: UInt64) -> String {

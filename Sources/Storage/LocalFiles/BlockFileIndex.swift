@@ -30,8 +30,8 @@ struct BlockFileIndex {
 
     /// Creates an empty index for a cache of at most `limit` bytes.
     ///
-    /// ``fileSize`` is a compromise: there must be few enough files to keep all of them open, and each must be small
-    /// enough that deleting it loses little.
+    /// ``fileSize`` is a compromise. There must be few enough files to keep all of them open, but each file must be
+    /// small enough that deleting it discards only a small part of the cache.
     init(limit: Int) {
         self.limit = limit
         fileSize = max(min(64 << 20, limit / 8), limit / 256)
@@ -87,7 +87,7 @@ struct BlockFileIndex {
 
     /// Removes the oldest file from the index, to make room on a full disk.
     ///
-    /// - Returns: The file to delete; nil if there is only the one that is being filled.
+    /// - Returns: The number of the file to delete; nil if there is no file other than the one that is being filled.
     mutating func giveUpOldest() -> UInt64? { files.count > 1 ? removeOldest() : nil }
 
     private mutating func removeOldest() -> UInt64 {

@@ -20,7 +20,7 @@ internal import MetricsModel
 /// Numbers are little-endian. Nothing but the cache reads these files, and files that do not begin with the
 /// magic number are deleted.
 struct BlockFileRecord: Equatable {
-    /// "EBC1"; the last byte is the version.
+    /// The ASCII bytes "EBC1" as a little-endian number; the final "1" is the format version.
     static let magic: UInt32 = 0x3143_4245
     /// The size in bytes of the fixed fields, which precede the tenant's name.
     static let fixedSize = 56

@@ -74,12 +74,12 @@ package final class FileLog: SampleLog {
     ) throws(FileLogError) {
         let directory = try LogDirectory(path)
         try directory.removeUnfinished()
-        // Delete checkpoints whose segment is gone, because they might seem to belong to a later segment with the same
-        // number.
+        // Delete checkpoints whose segment is gone. A new segment could reuse the missing segment's number, and the old
+        // checkpoint would then seem to belong to the new segment.
         try directory.removeLostCheckpoints()
         try directory.extent.adopt(try directory.segments(), calls)
-        // Continue after the last segment that the extent file lists, even if that segment is missing on disk. A new
-        // segment with the number of the missing one would hide the loss.
+        // The extent file records which segments should exist. Continue after the last segment that it lists, even if
+        // that segment is missing on disk, because reusing the missing segment's number would hide the loss.
         firstSegment = (directory.extent.segments.last ?? 0) + 1
         earlierTrims = try directory.readTrims(before: firstSegment, calls)
         let file = try SegmentFile.create(
@@ -149,10 +149,10 @@ package final class FileLog: SampleLog {
         }
     }
 
-    /// Whether the disk keeps up with the appends: the bytes that wait to be written are below the limit.
+    /// Whether the number of bytes waiting to be written is below the limit, which means that the disk keeps up.
     ///
-    /// Appending itself never fails for lack of room, because a sample that is in a head must also be in the
-    /// log. Callers check this before they accept a request.
+    /// Callers check this before they accept a request. An append itself never fails for lack of room, because a sample
+    /// that is in a head must also be in the log.
     package var hasRoom: Bool { queue.hasRoom }
 
     /// Why the log accepts no more records; nil if it does.
@@ -262,12 +262,12 @@ package final class FileLog: SampleLog {
 
     /// Reads all segments of a directory in order.
     ///
-    /// No log may have the directory open.
+    /// The directory must not be open in any ``FileLog``.
     ///
     /// Damaged records are skipped and reported.
     ///
-    /// - Parameter visit: Called with each record and the number of its segment. Series references are valid
-    ///   within one segment. If it throws, the replay ends.
+    /// - Parameter visit: Called with each record and the number of its segment. The series references in a record are
+    ///   valid only within that segment. If `visit` throws, the replay ends.
     /// - Throws: ``FileLogError``, or what `visit` throws.
     package static func replay(
         directory: String,

@@ -11,7 +11,7 @@ package final class FlushDirectory: FlushArchive {
     private static let notesName = "notes"
     /// The name to which the `FlushNotes` file is renamed if a flush could not be recorded in it.
     ///
-    /// The name marks the notes as incomplete. A rename is used for this because it works even on a full disk.
+    /// The name marks the notes as incomplete. Renaming is used because it works even on a full disk.
     private static let incompleteNotesName = "notes.incomplete"
     private static let blockSuffix = ".block"
     private static let unfinishedSuffix = ".tmp"
@@ -27,7 +27,7 @@ package final class FlushDirectory: FlushArchive {
         self.calls = calls
     }
 
-    /// Creates the directory if needed.
+    /// Reads the notes and the blocks' catalog records from the directory, and creates the directory if needed.
     package func load() throws -> FlushArchiveContents {
         try LocalDirectory.create(path)
         var contents = FlushArchiveContents()

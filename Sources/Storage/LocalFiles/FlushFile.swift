@@ -1,7 +1,7 @@
 internal import ClusterInterface
 internal import MetricsModel
 
-/// The bytes of the files in a ``FlushDirectory``; see `docs/reference/formats/flushed.md`.
+/// Encodes and decodes the files in a ``FlushDirectory``; see `docs/reference/formats/flushed.md`.
 enum FlushFile {
     /// The error for a file that is damaged or has another format version.
     struct Damage: Error, CustomStringConvertible {

@@ -30,8 +30,8 @@ extension LogDirectory {
     /// Reads the newest ``TenantTrim`` of each tenant.
     ///
     /// - Parameter next: The number of the segment that is about to be created. The segment numbers in the trims are
-    ///   capped at `next`. Otherwise, if the last segments were removed and their numbers are used again, a trim would
-    ///   hide records in the new segments.
+    ///   capped at `next`. The cap matters if the last segments were removed and their numbers are reused: without it,
+    ///   an old trim would make a replay skip records in the new segments.
     func readTrims(
         before next: UInt64,
         _ calls: LogFileCalls
@@ -61,7 +61,7 @@ extension LogDirectory {
         try sync(calls)
     }
 
-    /// Deletes the trims that apply only to the deleted segments up to and including `segment`.
+    /// Deletes each ``TenantTrim`` that affects only segments up to and including `segment`, which have been deleted.
     func removeTrims(through segment: UInt64) throws(FileLogError) {
         try removeTrims { $0.trim.rest <= segment + 1 }
     }

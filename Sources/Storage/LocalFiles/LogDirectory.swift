@@ -2,7 +2,7 @@ internal import Glibc
 
 /// The directory with a log's segments.
 ///
-/// Only one log can use it at a time; it locks the file `lock`.
+/// Only one log can use the directory at a time, which a lock on the file `lock` enforces.
 final class LogDirectory: Sendable {
     let path: String
     let extent: LogExtentFile

@@ -4,9 +4,9 @@ internal import Synchronization
 /// The file `extent`, which lists a log's segments and their synced sizes, so that a replay can detect lost data.
 ///
 /// The file never lists data that is not on disk: an entry is written after its segment is synced, and removed before
-/// the segment is deleted. So any mix of old and new entries is valid, and the file can be overwritten in place, even
-/// on a full disk. If writing the file fails, the log continues; the only effect is that a replay may not detect some
-/// losses.
+/// the segment is deleted. An interrupted write may leave a mix of old and new entries, but each of these entries is
+/// still true. So the file can be overwritten in place, which works even on a full disk. If writing the file fails, the
+/// log continues; the only effect is that a replay may not detect some losses.
 final class LogExtentFile: Sendable {
     private struct State {
         /// The entries by ascending segment number; the last one is the segment that is being written.
@@ -45,10 +45,12 @@ final class LogExtentFile: Sendable {
 
     /// Adds the segments that exist when the log is opened, and drops entries that are outdated.
     func adopt(_ present: [UInt64], _ calls: LogFileCalls) throws(FileLogError) {
-        // Drop the entries of segments that no longer exist, in two cases. The first is that no segment exists at all.
-        // The log is then new, and its new ID already reveals the loss. The second is that a segment is newer than all
-        // entries. That segment may have been written by a version of Engram that deletes segments without updating
-        // this file.
+        // The entries of missing segments are normally kept, so that a replay reports the loss. In two cases, the
+        // entries below the oldest existing segment are dropped instead:
+        //
+        // - No segment exists at all. The log then gets a new ID, which already reveals the loss.
+        // - An existing segment is newer than all entries. It may have been written by a version of Engram that deletes
+        //   segments without updating this file.
         if let newest = segments.last, (present.last ?? UInt64.max) > newest {
             try forget(below: present.first ?? UInt64.max, calls)
         }
@@ -60,7 +62,7 @@ final class LogExtentFile: Sendable {
         state.withLock { $0.entries = Self.merged($0.entries + entries) }
     }
 
-    /// Adds a segment that is on stable storage, and syncs the file.
+    /// Adds an entry for a new segment that is already on stable storage, and then writes and syncs the extent file.
     func begin(_ segment: UInt64, _ calls: LogFileCalls) {
         state.withLock { $0.entries.append(SegmentExtent(number: segment)) }
         save(calls)

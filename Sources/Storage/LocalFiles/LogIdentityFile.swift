@@ -12,14 +12,14 @@ package final class LogIdentityFile: Sendable {
         package var isComplete: Bool
         /// A number that increases as the log grows.
         ///
-        /// Each new stamp is written to this file first, and then to the store. So a log whose stamp is smaller than
-        /// the store's is an outdated copy.
+        /// Each new stamp is written to this file first, and then to the store, so the log's stamp is normally at least
+        /// the store's. A log with a smaller stamp must be an outdated copy.
         package var stamp: Int64
         /// The time before which all accepted samples are in the store, in milliseconds since the Unix epoch; 0 if not
         /// known.
         ///
-        /// Each new time is written to the store first, and then to this file. So a store with an earlier time is an
-        /// outdated copy. Only a standalone `engram` sets it.
+        /// Each new time is written to the store first, and then to this file, so the store's time is normally at least
+        /// this one. A store with an earlier time must be an outdated copy. Only a standalone `engram` sets this value.
         package var storedThrough: Int64
 
         package init(isComplete: Bool, stamp: Int64 = 0, storedThrough: Int64 = 0) {
@@ -62,7 +62,7 @@ package final class LogIdentityFile: Sendable {
     /// The state on stable storage.
     package var state: State { saved.withLock { $0 } }
 
-    /// Replaces the file; it is on stable storage when the call returns.
+    /// Applies `change` to the state and replaces the file, which is on stable storage when the call returns.
     package func save(_ change: (inout State) -> Void) throws(FileLogError) {
         try saving.withLock { _ throws(FileLogError) in
             var state = state

@@ -36,7 +36,7 @@ final class LogQueue: Sendable {
         var isClosing = false
         /// Whether the writing thread sleeps, or is about to, and has not been woken.
         var isAsleep = false
-        /// Why records are not written any more; nil if they are.
+        /// The failure that stopped the writing of records; nil while the log is working.
         var failure: FileLogError?
         /// For each earlier failure, the sequence numbers of the records that were lost because of it.
         ///
@@ -62,7 +62,7 @@ final class LogQueue: Sendable {
     ///
     /// Small segments are preferable, because a segment can only be deleted as a whole. But each segment repeats the
     /// definitions of its series. If a segment were too small for one scrape of all series, all definitions would be
-    /// written again for every scrape. This size is enough for 16 million series.
+    /// written again for every scrape. This maximum is large enough for 16 million series.
     private static let largestSegment = 64 << 30
     /// The number of past failures that are remembered, so that tickets of the lost records can report them.
     ///
@@ -217,8 +217,9 @@ final class LogQueue: Sendable {
         for waiter in done { waiter.continuation.resume() }
     }
 
-    /// Fails all callers that are waiting for a record to become durable, and also later callers until the log
-    /// restarts.
+    /// Throws `error` to all callers that are waiting for a record to become durable.
+    ///
+    /// Later callers get the same error until the log restarts.
     func fail(_ error: FileLogError) {
         let failed = state.withLock { state -> [Waiter] in
             state.failure = state.failure ?? error

@@ -56,7 +56,8 @@ enum LogReplay {
         while true {
             let base = window.base
             let step = try window.withBytes { bytes in
-                // This loop handles all records in the window, so that `withBytes` is called once per window.
+                // This inner loop handles all records in the buffered bytes, so that `withBytes` is not called for each
+                // record.
                 while true {
                     let step = walk.next(in: bytes, at: base)
                     guard case .record(let range) = step else { return step }
@@ -75,8 +76,9 @@ enum LogReplay {
         in range: Range<UInt64>
     ) throws(FileLogError) -> (present: [UInt64], missing: [Range<UInt64>]) {
         let present = try directory.segments().filter { range.contains($0) }
-        // Read the extent file after listing the segments. A segment is removed from that file before it is deleted, so
-        // in this order a concurrent deletion does not look like a missing segment.
+        // Read the extent file only after listing the segments, so that a concurrent deletion does not look like a
+        // missing segment. This works because a segment's entry is removed from the extent file before the segment is
+        // deleted.
         let known = present + directory.extent.segments.filter { range.contains($0) }
         guard var next = known.min(), let last = known.max() else { return ([], []) }
         // Segments are deleted oldest first, so a crash leaves no gap. A gap means that something other than the log

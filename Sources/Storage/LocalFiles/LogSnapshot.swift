@@ -1,7 +1,7 @@
 internal import ClusterInterface
 internal import Glibc
 
-/// The files of a log, opened at one moment while another process may keep writing to them and deleting them.
+/// The files of a log, all opened at one moment, while another process may still be writing to them or deleting them.
 package struct LogSnapshot: ~Copyable {
     /// An open file and its size; the size of a segment includes trailing zeros, which later records overwrite.
     package struct File: Sendable {

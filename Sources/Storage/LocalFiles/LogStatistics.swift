@@ -10,7 +10,7 @@ package struct LogStatistics: Sendable, Equatable {
     package var syncs = 0
     /// The number of failures that stopped the writing thread.
     package var failures = 0
-    /// Why segments could not be deleted the last time; nil if they could.
+    /// The error of the latest attempt to delete segments; nil if that attempt succeeded.
     package var removalFailure: FileLogError?
 
     package init() {}

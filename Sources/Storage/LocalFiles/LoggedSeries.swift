@@ -4,7 +4,7 @@ internal import WriteAheadLog
 
 /// Lists the series in the write-ahead log of a stopped server, without changing the log.
 package enum LoggedSeries {
-    /// The time from the first to the last sample of each series of a tenant.
+    /// Returns, for each series of a tenant, the time range from its first sample to its last.
     package static func times(
         of tenant: TenantID,
         inLogAt path: String

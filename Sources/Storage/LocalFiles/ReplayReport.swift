@@ -7,7 +7,7 @@ package struct ReplayReport: Sendable, Equatable {
     package var recordCount = 0
     /// The total size in bytes of all segment files.
     package var byteCount = 0
-    /// Parts that were skipped.
+    /// The parts of the log that were skipped because they are damaged.
     package var damaged: [LogDamage] = []
     /// Positions at which a write was interrupted.
     ///
@@ -40,7 +40,7 @@ package struct ReplayReport: Sendable, Equatable {
         self.unreadable = unreadable.map { LogPosition(segment: segment, offset: $0.offset) }
     }
 
-    /// Adds the report of further segments.
+    /// Merges the report for other segments into this one.
     package mutating func add(_ other: ReplayReport) {
         segmentCount += other.segmentCount
         recordCount += other.recordCount

@@ -19,8 +19,8 @@ final class ReplayThreads: Sendable {
                 try SystemThread.startForLog { worker.run(visit) }
             } catch {
                 guard !workers.isEmpty else { throw error }
-                // No further thread can be started. Continue with the threads that are running, because any number of
-                // threads can process all records.
+                // No further thread can be started. Continue with the threads that are already running, because the
+                // replay works with any number of threads.
                 break
             }
             workers.append(worker)

@@ -25,8 +25,9 @@ struct SegmentFile: ~Copyable {
     private static let largestStep = 16 << 20
     /// The number of zero bytes that are written ahead of the records.
     ///
-    /// The first write to a reserved disk block changes file system metadata, which the next sync has to write too. A
-    /// sync takes half as long if the block was written before.
+    /// The first write to a reserved disk block changes file system metadata, which the next sync has to write too.
+    /// Writing zeros ahead pays that cost for many blocks at once. A later sync of records in those blocks then takes
+    /// half as long.
     private static let aheadSize = 1 << 20
     /// The buffer for one write of zeros.
     ///

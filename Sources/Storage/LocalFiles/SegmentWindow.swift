@@ -17,7 +17,7 @@ struct SegmentWindow: ~Copyable {
 
     /// How many bytes are read at a time.
     private static let readSize = 1 << 20
-    /// How many bytes are skipped if one of them cannot be read.
+    /// The assumed size in bytes of a disk block; if a read fails, this many bytes are replaced by zeros.
     private static let blockSize = 4096
 
     static func open(

@@ -4,11 +4,11 @@ import StorageSchema
 
 /// Works out which slices of slabs (rows of block bytes) hold the wanted ranges, and reads them in batches.
 struct BodyReading: Sendable {
-    /// The maximum number of slices in one statement; each adds 56 bytes to its parameters.
+    /// The maximum number of slices in one statement; each slice adds 56 bytes to the statement's parameters.
     static let maximumSliceCount = 16_384
 
     let wanted: [BlockRead]
-    /// The slices, in the order of the blocks and their ranges.
+    /// The slices in the order of the blocks and their ranges, each with the index of its block in `wanted`.
     let slices: [(read: Int, slice: SlabSlice)]
     /// The index ranges of `slices` that are each read with one statement.
     let batches: [Range<Int>]

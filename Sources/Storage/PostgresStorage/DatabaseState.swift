@@ -22,7 +22,8 @@ struct DatabaseState {
     private var waits: [Int: Instant] = [:]
     private var lastWaitID = 0
     private var isRecovering = false
-    /// Whether the server may still have abandoned sessions, left by an earlier process or from before an outage.
+    /// Whether the server may still have abandoned sessions, left by an earlier process or by this process before an
+    /// outage.
     private var mayHaveFormerSessions = true
     /// The number of attempts to connect during this outage.
     private var attempts = 0

@@ -19,7 +19,7 @@ package final class FailoverWatch: Service {
     )
 
     private static let positionInterval = Duration.milliseconds(250)
-    /// The interval at which all servers of the URL are probed.
+    /// The interval at which all servers listed in the database URL are probed.
     private static let surveyInterval = Duration.seconds(15)
     private static let reminderInterval = Duration.seconds(600)
 

@@ -5,16 +5,17 @@ extension PostgresConnection: SQLConnection {
     package var dialect: SQLDialect { .postgres }
 
     package func raiseSequences() throws {
-        // Logical replication copies rows but not sequences, so a sequence may be behind the stored numbers.
+        // Logical replication copies rows but not sequences. So after a switch to such a copy, a sequence may be lower
+        // than numbers that are already in the tables.
         try execute("select raise_sequences()")
         try execute("select skip_known_numbers() where \(hasUnrecordedFailover)")
     }
 
-    /// The SQL condition that the server's current term (see ``StoreHistory``) is not recorded yet and may have begun
-    /// with a failover.
+    /// An SQL condition that is true if the server's current term is not recorded yet and may have begun with a
+    /// failover.
     ///
-    /// A failover is recognised by a changed timeline. If the server reports no timeline, every new term counts as a
-    /// possible failover, even a term that began with a plain restart.
+    /// ``StoreHistory`` explains terms. A failover is recognised by a changed timeline. If the server reports no
+    /// timeline, every new term counts as a possible failover, even a term that began with a plain restart.
     var hasUnrecordedFailover: SQLStatement {
         timeline == nil
             ? "(select bool_and(term <> \(term)) from store_terms)"

@@ -12,18 +12,18 @@ extension PostgresConnection {
         set tcp_user_timeout = 25000; set client_connection_check_interval = 10000
         """
 
-    /// The name in `pg_stat_activity`, which the URL may override.
+    /// The application name that `pg_stat_activity` shows, unless the database URL overrides it.
     ///
-    /// PostgreSQL truncates the name to 63 bytes. A long client name is shortened by dropping its beginning, because
-    /// names usually differ at the end.
+    /// PostgreSQL truncates the name to 63 bytes. To stay within that limit, this method drops the beginning of a long
+    /// client name. It keeps the end, because client names usually differ there.
     static func applicationName(of settings: PostgresSettings) -> String {
         settings.clientName.isEmpty ? "engram" : "engram " + settings.clientName.suffix(56)
     }
 
     /// Prepares a new session.
     ///
-    /// - Throws: If the server does not answer. A refusal of the session settings, as by some proxies, is harmless and
-    ///   is ignored.
+    /// - Throws: If the server does not answer. Some proxies refuse the session settings; such a refusal is harmless
+    ///   and is ignored.
     func prepareSession(within limit: Duration) throws(StoreError) {
         do {
             try run(Self.settingsOfSession, within: limit)

@@ -105,7 +105,7 @@ package final class PostgresConnection {
 
     /// Runs one statement, with parameters and result in binary format.
     ///
-    /// It does not stay prepared.
+    /// The statement does not stay prepared on the server.
     func query(
         _ sql: String,
         _ parameters: [PostgresParameter]
@@ -202,8 +202,9 @@ package final class PostgresConnection {
         _ deadline: ContinuousClock.Instant,
         _ limit: Duration
     ) throws(StoreError) {
-        // With encryption, decrypted bytes may be buffered that libpq has not read yet, and polling the socket does not
-        // report them. So libpq reads once more before each wait, and the first waits are short.
+        // With encryption, the encryption layer may have buffered decrypted bytes that libpq has not read yet. Polling
+        // the socket does not report those bytes. To pick them up quickly, let libpq read after every wait, even one
+        // that timed out, and keep the first waits short.
         let isEncrypted = PQsslInUse(connection) == 1 || PQgssEncInUse(connection) == 1
         var pause = isEncrypted ? Duration.zero : Self.longestPause
         while PQisBusy(connection) == 1 {

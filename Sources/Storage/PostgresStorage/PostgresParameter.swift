@@ -25,7 +25,9 @@ enum PostgresParameter {
         }
     }
 
-    /// - Returns: false for null, which has no bytes.
+    /// Appends the parameter's binary encoding to `buffer`.
+    ///
+    /// - Returns: false if the parameter is NULL, in which case nothing is appended.
     func append(to buffer: inout [UInt8]) -> Bool {
         switch self {
         case .value(.integer(let value)):
@@ -62,7 +64,10 @@ enum PostgresParameter {
         append(id.low, to: &buffer)
     }
 
-    /// Appends an array header: dimension count, flags and element type, then length and lower bound unless empty.
+    /// Appends the header of a binary array.
+    ///
+    /// The header holds the number of dimensions, the flags and the element type. For a non-empty array, the length and
+    /// the lower bound follow.
     private static func appendArrayHeader(
         count: Int,
         elementTypeID: UInt32,

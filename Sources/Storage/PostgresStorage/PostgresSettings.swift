@@ -2,7 +2,7 @@
 package struct PostgresSettings: Sendable {
     /// The number of connections, at least 1.
     ///
-    /// Each has a thread.
+    /// Each connection has its own thread.
     package var connectionCount = 4
     /// The longest time that a call waits for a free connection.
     package var maximumWait: Duration = .seconds(10)
@@ -15,7 +15,7 @@ package struct PostgresSettings: Sendable {
     package var connectTimeout: Duration = .seconds(3)
     /// If no connection can be opened and no transaction can begin for this long, the database counts as unavailable.
     package var answerTimeout: Duration = .seconds(4)
-    /// The maximum number of bytes that one statement returns; longer reads take several.
+    /// The maximum number of bytes that one statement returns; a longer read is split into several statements.
     package var maximumReadSize = 32 << 20
     /// The name that identifies this process in PostgreSQL's list of sessions; empty if the process has no name.
     ///
@@ -26,7 +26,8 @@ package struct PostgresSettings: Sendable {
     package var knownPosition: ServerPosition?
     /// Returns the current credentials for each new connection.
     ///
-    /// The user and password in `url` override those of the store's URL, and `password` overrides both passwords.
+    /// The user and password in the returned `url` override those in the store's URL. The returned `password` overrides
+    /// the password in either URL.
     package var credentials: @Sendable () throws -> (url: String?, password: String?) = {
         (nil, nil)
     }

@@ -167,8 +167,8 @@ extension PostgresStore: StoreHistory {
     /// that record is lost, samples written after the flush cannot be told apart from older samples, and may be deleted
     /// with them.
     ///
-    /// A loss is also recorded for every request that is newer than the oldest pending request. Those requests also
-    /// apply to the blocks that ingesters store again after a rollback.
+    /// A loss is also recorded for every request that is newer than the oldest pending request. The reason is that
+    /// ingesters store blocks again after a rollback, and these newer requests apply to those blocks too.
     private static func recordInterruptedDeletions(_ connection: PostgresConnection) throws {
         let losses = try connection.query(
             """
@@ -183,8 +183,8 @@ extension PostgresStore: StoreHistory {
         for loss in losses { try record(loss, isNew: true, connection) }
     }
 
-    /// Records the current term (see ``StoreHistory``), and adds ingesters to `unchecked_ingesters`, which lists those
-    /// that must be checked for lost commits.
+    /// Records the current term (see ``StoreHistory``), and adds the ingesters that must be checked for lost commits to
+    /// `unchecked_ingesters`.
     ///
     /// Every ingester that was on the ring when the previous term ended is added, even an ingester that seems dead.
     /// Such an ingester may have come back and flushed blocks whose commits were then lost.
@@ -216,9 +216,9 @@ extension PostgresStore: StoreHistory {
         try connection.execute(
             "update unchecked_ingesters set is_doubtful = true where \(connection.hasUnrecordedFailover)"
         )
-        // Set the old timelines to NULL, so that each change of the timeline is detected only once. The alternative is
-        // to compare only with the latest term, but finding the latest term would require comparing the clocks of
-        // different servers.
+        // A failover is detected by finding a recorded term with a different timeline. Set those old timelines to NULL,
+        // so that each failover is detected only once. Comparing only with the latest term would also achieve this, but
+        // finding the latest term would require comparing the clocks of different servers.
         try connection.execute(
             "update store_terms set timeline = null where timeline <> \(connection.timeline)"
         )

@@ -27,7 +27,8 @@ extension PostgresStore {
 
     /// Shrinks sparse partitions by copying them, if the tables use more than 1.4 times the size of their blocks.
     ///
-    /// It stops after `shrinkingTime` and a later call continues, so that a large copy does not delay merges.
+    /// The call stops after `shrinkingTime`, so that a large copy does not delay merges. A later call continues the
+    /// work.
     private func shrinkPartitions() async throws {
         let end = ContinuousClock.now + Self.shrinkingTime
         var lockAttempts = 0

@@ -24,7 +24,8 @@ extension PostgresStore: RegistrationHistory {
         try await write(.allTenants) { connection in
             try Self.noteWentBack(connection)
             for lost in registrations {
-                // Clear `left_at`, so that an instance that is not on the ring is treated as having just left.
+                // Clear `left_at`. If the instance is not on the ring, the next listing of departed instances fills in
+                // the current time, so the instance is treated as having just left.
                 try connection.execute(
                     """
                     insert into ring_epochs (instance, epoch) values (\(lost.instance), \(lost.epoch))

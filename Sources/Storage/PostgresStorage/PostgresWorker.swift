@@ -69,10 +69,9 @@ final class PostgresWorker {
         }
     }
 
-    /// Runs `body` in the transaction that has begun: commits when it returns, rolls back when it throws.
+    /// Runs `body` in the transaction that has begun; commits if `body` returns, and rolls back if it throws.
     ///
-    /// - Throws: The errors of `body`; ``StoreError/unavailable(_:)`` also if it is unknown whether the commit
-    ///   succeeded.
+    /// - Throws: The errors of `body`, or ``StoreError/unavailable(_:)`` if it is unknown whether the commit succeeded.
     func finish<Value>(_ body: (PostgresConnection) throws -> Value) throws -> Value {
         guard let connection else { preconditionFailure("no transaction has begun") }
         do {
@@ -159,8 +158,8 @@ final class PostgresWorker {
         case .allTenants: sql += "; set local engram.all_tenants = 'on'"
         case .cluster: break
         }
-        // Only reads are abandoned in an outage: they can be retried or answered without the database, whereas a write
-        // has to learn its outcome.
+        // Only reads are abandoned in an outage, because a read can be retried or answered without the database. A
+        // write keeps waiting, because its caller needs to know whether it was committed.
         connection.endsWithOutage = readOnly
         let term = try connection.readTerm(after: sql + "; ", within: settings.answerTimeout)
         return term == database.currentTerm

@@ -10,8 +10,8 @@ struct ServerAddress: Sendable {
 
     /// The servers that a URL lists, in order; nil if libpq cannot parse the URL.
     ///
-    /// If the environment or a service file names the servers, they are returned as a single address, and libpq chooses
-    /// among them.
+    /// If environment variables or a libpq service file name the servers, the result is a single ``ServerAddress`` for
+    /// all of them, and libpq chooses among the servers.
     static func all(in url: String) -> [ServerAddress]? {
         guard let options = parse(url) else { return nil }
         let lists = options.filter { Self.lists.contains($0.name) }.map { name, value in

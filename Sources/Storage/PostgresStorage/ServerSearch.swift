@@ -81,7 +81,8 @@ struct ServerSearch: Sendable {
         connection.endsOutage = false
         // A connection pooler accepts a connection even while its server is unavailable, and keeps that connection even
         // if the client gives up. Repeated attempts would therefore pile up connections in the pooler. So during an
-        // outage, wait longer on this connection instead of opening another, unless the URL has another server to try.
+        // outage, wait longer on this connection instead of opening another. The exception is a URL with several
+        // servers, because another server can then be tried.
         let isPatient = addresses.count == 1 && database.outage != nil
         let limit = isPatient ? Self.longestWait : settings.answerTimeout
         let server = ServerChoice.Server(

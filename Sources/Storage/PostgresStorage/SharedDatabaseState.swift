@@ -25,12 +25,12 @@ final class SharedDatabaseState: Sendable {
         choice.withLock { body($0) }
     }
 
-    /// See ``ServerChoice/use(_:)``.
+    /// Makes `server` the server in use; see ``ServerChoice/use(_:)``.
     func use(_ server: ServerChoice.Server) throws(StoreError) {
         try choice.withLock { choice throws(StoreError) in try choice.use(server) }
     }
 
-    /// See ``ServerChoice/learn(_:)``.
+    /// Takes note of a server position that another process has reported; see ``ServerChoice/learn(_:)``.
     func learn(_ position: ServerPosition) { choice.withLock { $0.learn(position) } }
 
     /// The term of the server in use; nil if there is none.

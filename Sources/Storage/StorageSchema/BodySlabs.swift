@@ -1,6 +1,7 @@
 package import ClusterInterface
 
-/// Divides a block's body into slabs, one per row, and ranges of it into slices of slabs.
+/// Divides a block's body into slabs, each of which is stored in one table row, and maps byte ranges of the body to
+/// slices of slabs.
 ///
 /// Slab n starts at byte `n * slabSize`. All but the last slab are full.
 package struct BodySlabs: Sendable, Equatable {
@@ -47,7 +48,7 @@ package struct BodySlabs: Sendable, Equatable {
 
 /// A byte range of one slab.
 package struct SlabSlice: Sendable, Equatable {
-    /// The index of the range that the slice belongs to.
+    /// The index of the requested byte range that this slice is a part of.
     package var rangeIndex: Int
     package var slab: Int
     /// The offset in the slab, in bytes.

@@ -7,9 +7,9 @@ package struct DatabaseServer: Sendable, Equatable {
     package var canMigrate: Bool
     /// Whether the owner of the tables may create the weekly partitions of `block_pages`.
     package var canCreatePartitions: Bool
-    /// Tables that the role may not even read, such as new tables after an upgrade.
+    /// The tables that the role has no permission to read, such as new tables after an upgrade.
     package var forbiddenTables: [String]
-    /// Sessions of all clients, in all databases.
+    /// The number of open sessions of all clients, in all databases of the server.
     package var connectionCount: Int
     /// The maximum number of sessions that the server allows for roles that are not superusers.
     package var connectionLimit: Int

@@ -6,14 +6,14 @@ package import MetricsModel
 ///
 /// Commands use this if they cannot reach the ingesters.
 ///
-/// Three things are each stored as a lease: the request, its acceptance by one server, and the response. So they all
-/// expire if the command or the server dies.
+/// The request, its acceptance by one server, and the response are each stored as a lease. Because leases expire,
+/// nothing is left behind if the command or the server dies.
 package struct FlushRequests: Sendable {
     /// The error for an unconfirmed flush: ingesters may still hold samples of the tenant.
     package struct Failure: Error, CustomStringConvertible {
         package let description: String
-        /// Whether any unflushed samples can only be in the write-ahead log of a standalone `engram` that is not
-        /// running.
+        /// Whether the cause is a stopped standalone `engram`, whose write-ahead log is the only place that may hold
+        /// unflushed samples.
         package var isSingleStopped = false
     }
 

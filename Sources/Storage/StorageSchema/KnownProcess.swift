@@ -16,7 +16,9 @@ package struct KnownProcess: Sendable, Hashable {
     static let leasePrefix = "processes/"
 
     package var role: Role
-    /// The `HOST:PORT` of the process's HTTP server; with an earlier version of Engram, the host may be a wildcard.
+    /// The `HOST:PORT` of the process's HTTP server.
+    ///
+    /// If the process runs an earlier version of Engram, the host may be a wildcard address.
     package var address: String
     /// `http` or `https`; nil for a process of an earlier version.
     package var scheme: String?
@@ -32,8 +34,8 @@ extension SQLStore {
     /// Returns the running distributors and queriers, sorted by role and address.
     ///
     /// Each process holds a lease whose holder name is the process's URL. Processes of earlier Engram versions hold no
-    /// such lease. Their distributors are found by their heartbeats, and their queriers by the leases that they hold as
-    /// rule workers.
+    /// such lease. A distributor of an earlier version is found by its heartbeat instead, and a querier of an earlier
+    /// version by the lease that it holds as a rule worker.
     ///
     /// A process that was killed stays in the list until its lease ends, even if its successor is listed with the same
     /// address.

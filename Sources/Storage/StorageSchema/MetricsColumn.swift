@@ -8,7 +8,7 @@ internal import MetricsModel
 package enum MetricsColumn {
     /// Encodes the metrics as JSON, sorted by the bytes of their names.
     ///
-    /// Counts of equal names are added.
+    /// Entries with the same name are merged by adding their counts.
     package static func json(_ metrics: [MetricSummary]) -> String {
         let sorted = metrics.sorted { $0.name.utf8.lexicographicallyPrecedes($1.name.utf8) }
         var text = "{"

@@ -2,10 +2,10 @@ package import ClusterInterface
 package import ConfigurationText
 package import YAMLCoding
 
-/// Reads the sections of an overrides file, and collects all its mistakes.
+/// Reads the sections of an overrides file, and collects all mistakes in the file.
 ///
-/// In the section `overrides`, each tenant has limits, and each limit has a value. The other sections say what the
-/// overrides API may change, see ``OverridesPolicy``.
+/// The section `overrides` maps each tenant to its limit names and values. The other sections say what the overrides
+/// API may change; see ``OverridesPolicy``.
 package struct OverridesReader {
     /// The sections; raw values are their names.
     private enum Section: String, CaseIterable {
@@ -256,7 +256,9 @@ package struct OverridesReader {
         )
     }
 
-    /// The entries of a mapping, with those that come from YAML merge keys last; empty if the node is null.
+    /// The entries of a mapping; empty if the node is null.
+    ///
+    /// Entries that come from YAML merge keys are listed last.
     private mutating func pairs(
         of node: YAMLNode,
         _ place: String

@@ -16,7 +16,9 @@ struct OverridesReload {
         case none
         /// Put the new limits in force.
         case apply(TenantOverrides)
-        /// Keep the limits as they are, and report the error; this is returned once for each change of the file.
+        /// Keep the current limits and report the error.
+        ///
+        /// This effect is returned only once for each change of the file.
         case refuse(ConfigurationError)
     }
 

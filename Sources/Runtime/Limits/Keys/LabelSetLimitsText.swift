@@ -4,7 +4,7 @@ internal import MetricsModel
 internal import YAMLCoding
 
 extension SettingType where Value == LabelSetLimits {
-    /// Largest number of entries of a list.
+    /// The maximum number of label sets in the list.
     private static var maximumCount: Int { 100 }
 
     /// Series limits per label set, in the syntax of Cortex.

@@ -63,9 +63,9 @@ package struct LimitKey: Sendable {
             }
     }
 
-    /// The executables whose configuration has the limit.
+    /// The executables whose configuration includes the limit.
     ///
-    /// Queriers also have the limits of distributors, because queriers write the results of rules.
+    /// A querier's configuration also includes the distributor limits, because queriers write the results of rules.
     package var readers: [Executable] {
         Executable.allCases.filter { executable in
             executables.contains(executable)

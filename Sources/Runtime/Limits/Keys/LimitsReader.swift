@@ -216,7 +216,7 @@ package struct LimitsReader {
 }
 
 extension LimitsReader.Name {
-    /// The key of an entry of the file at `path`.
+    /// Creates a name from the key of a YAML mapping entry in the file at `path`.
     package init(_ entry: YAMLNode.Entry, path: String) {
         self.init(
             text: entry.name,

@@ -4,7 +4,7 @@ internal import YAMLCoding
 
 /// Relabelling rules and label names, as Prometheus and Cortex write them.
 private enum RelabelText {
-    /// Largest number of entries of a list.
+    /// The maximum number of rules or label names in one list.
     static let maximumCount = 100
     /// The maximum size in bytes of one string in a rule.
     static let maximumSize = 4096
@@ -42,7 +42,7 @@ private enum RelabelText {
 }
 
 extension SettingType where Value == [String] {
-    /// Label names, which may be any text.
+    /// A list of label names, each of which may be any non-empty string.
     static var labelNames: Self {
         Self(
             "LIST",
@@ -57,7 +57,7 @@ extension SettingType where Value == [String] {
 }
 
 extension SettingType where Value == [RelabelRule] {
-    /// The form of Prometheus' `relabel_config`.
+    /// A list of relabelling rules in the syntax of Prometheus' `relabel_config`.
     static var relabelRules: Self {
         Self(
             "LIST",

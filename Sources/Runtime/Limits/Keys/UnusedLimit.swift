@@ -17,7 +17,8 @@ struct UnusedLimit: Sendable {
 
     private static let byName = Dictionary(uniqueKeysWithValues: all.map { ($0.name, $0) })
 
-    /// The whitespace-separated limit names for each reason, in the order of the documentation.
+    /// Maps each reason to the whitespace-separated names of the limits that it explains, in the order of the
+    /// documentation.
     static let reasons: KeyValuePairs<String, String> = [
         "`max_samples_per_query` limits what a query reads, and `querier.maxQueryMemory` its memory":
             """

@@ -16,7 +16,7 @@ package struct OverridesDocument: Sendable, Equatable {
 
     var values: [String: JSON]
 
-    /// No limits.
+    /// Creates a document that sets no limits.
     package init() { values = [:] }
 
     /// Parses a document that comes from a client or from the store, without checking the names of its limits.
@@ -43,7 +43,7 @@ package struct OverridesDocument: Sendable, Equatable {
         values = Dictionary(members.map { ($0.name, $0.value) }) { first, _ in first }
     }
 
-    /// The document with sorted names, so that equal documents have equal texts.
+    /// The document as JSON text, with names sorted so that equal documents produce the same text.
     package var json: String { JSON(members: values.map { ($0, $1) }).sorted.storedText }
 
     /// The differences from an earlier document, sorted by limit name.

@@ -84,7 +84,7 @@ package enum OverridesError: Error, Equatable {
     case refused(String)
     /// The tenant's stored limits do not have the expected version; `current` is the version in force.
     case conflict(current: Int64)
-    /// The tenant never had the version.
+    /// The requested version is not in the tenant's history.
     case unknownVersion(Int64)
     /// The store is unavailable, or every attempt conflicted with a concurrent change.
     case unavailable(String)

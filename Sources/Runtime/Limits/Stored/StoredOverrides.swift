@@ -22,8 +22,9 @@ package final class StoredOverrides: Service {
         ///
         /// A restart, failover or restore of the database begins a new term.
         var term: String?
-        /// The rows that are saved in the local copy for the next start of the process; nil before the store is first
-        /// read.
+        /// The rows in the local copy, which the next run of the process uses if the store is unavailable.
+        ///
+        /// The value is nil until the store has been read for the first time.
         var rows: [TenantID: TenantOverridesRow]?
     }
 
@@ -37,10 +38,10 @@ package final class StoredOverrides: Service {
     private let state = Mutex(State())
     private let metrics = Metrics()
 
-    /// The number of polls between two reads of all rows.
+    /// The number of polls from one full read of all rows to the next.
     ///
-    /// The polls in between read only rows with a higher version than any seen so far. They would miss a restore from a
-    /// backup, which may lower the versions.
+    /// The other polls are incremental: they read only rows with a higher version than any seen so far. Full reads are
+    /// needed because a restore from a backup may lower the versions, and an incremental poll would miss that change.
     private static let pollsForAll = 60
     /// The maximum number of rows that one database query fetches.
     private static let pageSize = 1000
@@ -90,7 +91,7 @@ package final class StoredOverrides: Service {
         state.withLock { !$0.isAway && $0.polls > 0 && $0.term != term.current }
     }
 
-    /// Reads changes once, and logs errors.
+    /// Polls the store once for changed limits, and logs errors instead of throwing them.
     package func poll() async {
         do {
             try await load()
@@ -116,7 +117,7 @@ package final class StoredOverrides: Service {
         }
     }
 
-    /// Reads changes once.
+    /// Polls the store once, and puts changed limits in force.
     ///
     /// - Throws: An error of the store; the limits are then unchanged.
     package func load() async throws {

@@ -15,11 +15,12 @@ extension TenantOverrides {
         case restore(OverridesDocument)
     }
 
-    /// Puts a document of the store in force.
+    /// Puts the limits in a tenant's stored JSON document in force.
     ///
-    /// Unknown limits, which a newer version of Engram may have written, are ignored.
+    /// Unknown limits, which a newer version of Engram may have written, are ignored, and so are invalid values.
     ///
-    /// - Returns: One message for each ignored limit. If the whole document is malformed, the limits stay as they were.
+    /// - Returns: One message for each ignored limit. If the whole document is malformed, the result is a single
+    ///   message, and the limits stay as they were.
     package mutating func setStored(
         _ json: String,
         version: Int64,

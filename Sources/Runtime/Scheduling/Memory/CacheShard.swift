@@ -117,7 +117,7 @@ struct CacheShard<Key: Hashable & Sendable, Value: Sendable>: Sendable {
 /// Keys in the order in which they were added.
 struct KeyQueue<Key: Sendable>: Sendable {
     private var keys: [Key?] = []
-    /// The index of the oldest key; earlier ones were removed, and are nil.
+    /// The index of the oldest key in `keys`; the elements before it are nil, because their keys have been removed.
     private var first = 0
 
     var count: Int { keys.count - first }

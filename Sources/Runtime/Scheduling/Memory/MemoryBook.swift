@@ -9,10 +9,10 @@ struct MemoryBook {
         case short
         /// At 90 % memory use or more, tenants that hold a lot of memory are refused.
         ///
-        /// A tenant is refused if it holds both at least 1/32 of the process's memory and, relative to its weight, at
-        /// least the average amount.
+        /// A tenant is refused if two conditions are met: it holds at least 1/32 of the process's memory limit, and its
+        /// memory per unit of weight is at least the average over all tenants.
         case critical
-        /// At 95 % memory use or more, no tenant gets more.
+        /// At 95 % memory use or more, every tenant is refused additional memory.
         case exhausted
     }
 
@@ -46,7 +46,7 @@ struct MemoryBook {
 
     private let processSize: Int
     private var uses = MemoryUse.allCases.map { _ in Page() }
-    /// The totals over all uses except `spool`, which is on disk.
+    /// The limit and the per-tenant totals for the sum of all uses except `spool`, which is on disk.
     private var whole = Page()
     private var holders: [ObjectIdentifier: Holder] = [:]
     private(set) var pressure = Pressure.none
@@ -112,8 +112,9 @@ struct MemoryBook {
         if !requester.use.isWriting, let found = shortage(of: bytes, for: requester, in: nil) {
             return found
         }
-        // Unless memory is exhausted, do not refuse a tenant that holds little memory. Just after a large request has
-        // ended, the average can be so low that even such a tenant is above it.
+        // Do not refuse a tenant that holds little memory, unless memory is exhausted. The check below compares the
+        // tenant with the average over all tenants. Just after a large request has ended, that average can be so low
+        // that even a small tenant exceeds it.
         guard
             pressure == .exhausted || whole.shares.amount(of: requester.tenant) >= processSize / 32
         else { return nil }
@@ -140,8 +141,8 @@ struct MemoryBook {
             let (page, inside) = (
                 page(use), holders.filter { use == nil || $0.value.requester.use == use }
             )
-            // Count the memory of cancelled requests as free already. They need some time to release it, and no further
-            // request should be cancelled for the same shortage meanwhile.
+            // Count the memory of cancelled requests as free already. Those requests need some time to release their
+            // memory, and no further request should be cancelled for the same shortage meanwhile.
             let returning = inside.values.reduce(0) { $0 + ($1.isEnding ? $1.size : 0) }
             guard bytes - returning > page.limit - page.shares.total,
                 let (id, holder) = Self.largest(of: inside, by: page.shares),

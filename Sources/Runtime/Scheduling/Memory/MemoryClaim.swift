@@ -4,7 +4,7 @@ internal import Synchronization
 
 /// The bytes that one request, head, cache or rule group holds in the ``MemoryLedger``.
 ///
-/// The bytes are released when the claim is deinitialised. Several threads may use it.
+/// The bytes are released when the claim is deinitialised. Several threads may use the same claim.
 package final class MemoryClaim: Sendable {
     package let tenant: TenantID
     let use: MemoryUse
@@ -12,9 +12,10 @@ package final class MemoryClaim: Sendable {
     let end: (@Sendable (MemoryShortage) -> Void)?
     /// The size of the claim in bytes.
     ///
-    /// Only the ledger changes it, under its lock, so that it always agrees with the ledger's totals.
+    /// Only the ledger changes this value, and only under the ledger's lock, so that the value always agrees with the
+    /// ledger's totals.
     let held = Atomic(0)
-    /// The claim that this one is a ``part()`` of, if any.
+    /// The parent claim, if this claim was created by ``part()``; otherwise nil.
     let whole: MemoryClaim?
     private let ledger: MemoryLedger
     private let tenantWeight: Atomic<Int>
@@ -62,7 +63,7 @@ package final class MemoryClaim: Sendable {
         ledger.set(size, for: self)
     }
 
-    /// Creates an empty claim whose bytes count towards this one until the new claim is deinitialised.
+    /// Creates an empty child claim, whose bytes count towards this claim until the child is deinitialised.
     package func part() -> MemoryClaim {
         MemoryClaim(of: tenant, for: use, in: ledger, partOf: whole ?? self, end: nil)
     }
@@ -96,8 +97,8 @@ private final class BufferedClaim: MemorySource {
         do {
             try claim.take(bytes + step)
         } catch {
-            // If the request might fit once other requests have finished, cancel it with the shortage as the cause, so
-            // that it can be retried.
+            // If the request might fit once other requests have finished, cancel it and give the shortage as the cause.
+            // That cause marks the failure as temporary, so the request can be retried.
             if error.refusal != .limit || error.mayFitAlone { claim.end?(error) }
             throw MemoryLimitExceeded(
                 name: error.key,

@@ -31,7 +31,9 @@ package struct MemoryShortage: Error, Equatable, Sendable, CustomStringConvertib
             + largest.map { "\($0.value) bytes for \($0.key.text)" }.joined(separator: ", ")
     }
 
-    /// The end of the error message, after the limit's name: who caused the shortage, and the tenant's usage.
+    /// The part of the error message that follows the limit's name.
+    ///
+    /// It says whether this tenant or other tenants caused the shortage, and how much memory this tenant holds.
     package var note: String {
         switch refusal {
         case .share(let share):

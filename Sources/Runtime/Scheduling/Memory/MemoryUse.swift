@@ -8,7 +8,7 @@ package enum MemoryUse: Int, CaseIterable, Sendable {
     case writes
     /// Blocks that a flush or merge is writing, and checkpoints that are being written.
     ///
-    /// The settings limit the size of these blocks.
+    /// The configuration limits the size of these blocks.
     case blocks
     /// The bodies of all other requests.
     case requests
@@ -61,7 +61,7 @@ package enum MemoryUse: Int, CaseIterable, Sendable {
 
     /// Whether the use belongs to the write path.
     ///
-    /// The process cancels queries to free memory rather than refuse memory to the write path.
+    /// When memory is short, the process cancels queries instead of refusing memory to the write path.
     var isWriting: Bool { self == .samples || self == .incomingWrites || self == .writes }
 
     /// Whether a claim may exceed the limit of this use if it is the only claim.

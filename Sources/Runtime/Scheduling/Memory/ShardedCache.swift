@@ -47,7 +47,7 @@ package final class ShardedCache<Key: Hashable & Sendable, Value: Sendable>: Sen
         return value
     }
 
-    /// Adds a value, or replaces the one that the key has; does nothing if the value is larger than a shard.
+    /// Adds a value, or replaces the key's existing value; does nothing if the value exceeds the size limit of a shard.
     ///
     /// - Parameter size: The size of the value and its key in bytes.
     package func insert(_ value: Value, size: Int, for key: Key, of tenant: TenantID) {

@@ -9,8 +9,9 @@ package import MetricsModel
 package struct TenantShares {
     /// Why a tenant may not have more.
     package enum Refusal: Equatable, Sendable {
-        /// The tenant would exceed its share, which is less than the limit because other tenants hold a part of the
-        /// total.
+        /// The tenant would exceed its fair share, which is the associated value.
+        ///
+        /// The share is less than the limit because other tenants also hold some of the resource.
         case share(Int)
         /// The tenant alone would exceed the limit.
         case limit
@@ -61,7 +62,8 @@ package struct TenantShares {
     /// The tenant's fair share of the limit, assuming that other tenants need no more than they hold now.
     package func share(of tenant: TenantID, weight: Int, limit: Int) -> Int {
         var (level, satisfiedCount) = (0, -1)
-        // In each round, divide what the tenants below their share leave unused among the remaining tenants, by weight.
+        // In each round, a tenant that holds less than its share keeps only what it holds. The rest of the limit is
+        // divided among the remaining tenants by weight.
         while true {
             var (left, weights, count) = (limit, weight, 0)
             for (other, holding) in holdings where other != tenant {
@@ -78,7 +80,7 @@ package struct TenantShares {
         }
     }
 
-    /// Whether a tenant holds at least the average, relative to its weight.
+    /// Whether a tenant's amount per unit of weight is at least the average over all tenants.
     func isAboveAverage(_ tenant: TenantID) -> Bool {
         guard let own = holdings[tenant] else { return false }
         return own.amount / own.weight >= total / holdings.values.reduce(0) { $0 + $1.weight }

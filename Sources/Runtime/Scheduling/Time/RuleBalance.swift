@@ -7,7 +7,9 @@ struct RuleBalance {
     /// A missing entry means `-greatestLead`.
     private var leads: [TenantID: Int64] = [:]
 
-    /// The maximum credit in nanoseconds that rules can accumulate while only client queries run, and vice versa.
+    /// The cap in nanoseconds on the magnitude of each value in `leads`.
+    ///
+    /// It limits the credit that rules accumulate while only client queries run, and vice versa.
     static let greatestLead: Int64 = 20_000_000
 
     mutating func add(_ nanoseconds: Int64, of tenant: TenantID, byRule: Bool) {

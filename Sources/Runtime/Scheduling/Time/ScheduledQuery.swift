@@ -5,9 +5,9 @@ package import MetricsModel
 internal import PromQL
 internal import Synchronization
 
-/// The scheduling state of one query, whose threads are running or waiting for a core.
+/// The scheduling state of one query whose threads are running or waiting for a core.
 ///
-/// The ``Scheduler`` calls its methods under its own lock.
+/// The ``Scheduler`` holds its own lock when it calls the methods of this class.
 package final class ScheduledQuery: EvaluationWorkers {
     private struct State {
         /// The number of threads that are running.
@@ -38,8 +38,9 @@ package final class ScheduledQuery: EvaluationWorkers {
     private let scheduler: Scheduler
     private let helpers: any EvaluationWorkers
     private let state = Mutex(State())
-    /// The clock reading in nanoseconds at which to check next for waiting queries; `Int64.max` while this query is not
-    /// running.
+    /// The clock reading in nanoseconds at which this query next checks whether other queries are waiting.
+    ///
+    /// The value is `Int64.max` while this query is not running.
     private let nextLook = Atomic(Int64.max)
     private let sizeOfWork = Atomic(0)
     private let isSlowedDown = Atomic(false)

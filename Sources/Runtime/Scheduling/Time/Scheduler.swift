@@ -6,10 +6,11 @@ internal import Synchronization
 
 /// Limits the number of running query threads to the number of cores.
 ///
-/// The other threads wait. The next time slice goes to the tenant that has recently used the least compute time. Within
-/// a tenant, the slice goes to its rules or to its client queries, whichever have used less time, and among these to
-/// small queries first. Queries that have been slowed down (``ScheduledQuery/slowDown()``) come after all others. A
-/// long query yields its core at the points where it checks whether it must abort.
+/// Any further query threads wait. The next time slice goes to the tenant that has recently used the least compute
+/// time. Within a tenant, rule evaluations and client queries form two groups, and the slice goes to the group that has
+/// used less time. Within a group, small queries come first. Queries that have been slowed down
+/// (``ScheduledQuery/slowDown()``) come after all others. A long query yields its core at the points where it checks
+/// whether it must abort.
 package final class Scheduler: Sendable {
     private struct Waiting {
         let query: ScheduledQuery
@@ -86,7 +87,7 @@ package final class Scheduler: Sendable {
         abandoned?.wake(false)
     }
 
-    /// Takes up to `count` idle cores for more threads of a query.
+    /// Takes up to `count` idle cores for additional threads of a query, and returns the number of cores taken.
     func takeIdle(_ count: Int, _ query: ScheduledQuery) -> Int {
         state.withLock { state in
             let taken = min(count, state.idle)

@@ -17,14 +17,15 @@ package final class TenantThreads: Sendable {
 
     private let threads: any WorkerPool
     private let spareThreads: any WorkerPool
-    /// How many of ``threads`` have no work.
+    /// The number of idle threads in ``threads``.
     private let freeCount: Atomic<Int>
     private let use: TenantUse
     private let queue: Mutex<TenantQueue<Part>>
-    /// The threads that are running an executor job but have no follow-up job reserved yet, each with the tenant of its
-    /// job.
+    /// Maps each thread that is running an executor job to the job's tenant, until a follow-up job is reserved for that
+    /// thread.
     ///
-    /// A thread's entry is removed when its job enqueues another job of the same tenant.
+    /// A follow-up job is reserved, and the entry removed, when the running job enqueues another job of the same
+    /// tenant.
     private let withoutSuccessor = Mutex<[pthread_t: TenantID]>([:])
     private let active = Mutex(ActiveTenants())
 
@@ -63,8 +64,9 @@ package final class TenantThreads: Sendable {
     fileprivate func enqueue(_ job: UnownedJob, on executor: TenantExecutor) {
         use.begin(executor.tenant)
         queue.withLock { $0.add(Part(job: job, executor: executor), of: executor.tenant) }
-        // A running job usually ends right after it enqueues another job of its tenant. So in that case, leave the new
-        // job in the queue for the current thread to pick up, which is faster than waking another thread.
+        // If the current thread is running a job of the same tenant, that job will usually end right after this call.
+        // In that case, leave the new job in the queue for the current thread to pick up, which is faster than waking
+        // another thread.
         guard !takeSuccessor(of: executor.tenant), let first = next() else { return }
         // If the pool has stopped, `submit` still calls the closure, but with `mayRun` false. The closures ignore that
         // argument and run the job anyway, because every task has to finish.
@@ -78,7 +80,7 @@ package final class TenantThreads: Sendable {
         }
     }
 
-    /// Runs an executor job on this thread, and then runs waiting jobs for as long as one is allowed to start.
+    /// Runs an executor job on this thread, and then keeps running queued jobs until none is allowed to start.
     private func run(_ first: Part) {
         var next: Part? = first
         while let part = next {

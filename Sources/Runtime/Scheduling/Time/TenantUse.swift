@@ -55,7 +55,8 @@ package final class TenantUse: Sendable {
 
     /// Records that a piece of the tenant's work has ended.
     ///
-    /// It also forgets each idle tenant that has used no more compute time than any active tenant.
+    /// The method may also drop the recorded time of idle tenants, if that time is at most the lowest time among the
+    /// active tenants.
     package func end(_ tenant: TenantID) {
         state.withLock { state in
             guard let active = state.active[tenant] else { return }

@@ -3,10 +3,10 @@ import MetricsModel
 
 /// JSON for log lines.
 enum JSONText {
-    /// Largest depth of metadata that is written; deeper values become `…`.
+    /// The maximum nesting depth of logged metadata; arrays and dictionaries that are nested deeper are written as `…`.
     private static let maxDepth = 4
 
-    /// A metadata value; dictionaries are sorted by key.
+    /// Formats a metadata value as JSON, with dictionaries sorted by key.
     static func value(_ value: Logger.MetadataValue, depth: Int = 0) -> String {
         switch value {
         case .string(let text): string(text, maxSize: LogLine.maxValueSize)

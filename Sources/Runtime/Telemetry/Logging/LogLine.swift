@@ -9,7 +9,7 @@ struct LogLine {
     ///
     /// A write of this size to a pipe is atomic (`PIPE_BUF`), so lines of several writers never mix.
     static let maxSize = 4096
-    /// Longest single string, in bytes before escaping; the rest is cut off.
+    /// The maximum size of one string value, in bytes before escaping; a longer string is truncated.
     static let maxValueSize = 1024
 
     private static let reserved: Set<String> = ["time", "level", "message", "logger", "truncated"]
@@ -85,7 +85,7 @@ struct LogLine {
         return result
     }
 
-    /// A value, in quotes only if it needs them.
+    /// Formats a value for the text format, with quotes only if the value needs them.
     private static func plain(_ value: Logger.MetadataValue) -> String {
         let quoted = JSONText.value(value)
         guard quoted.hasPrefix("\""), quoted.count > 2 else { return quoted }

@@ -13,7 +13,7 @@ package struct MetricFamily: Sendable, Equatable {
         case integer(Int64)
         case double(Double)
 
-        /// The nearest float64.
+        /// The value as the nearest `Double`.
         package var asDouble: Double {
             switch self {
             case .integer(let value): Double(value)
@@ -26,7 +26,7 @@ package struct MetricFamily: Sendable, Equatable {
     package struct TracedValue: Sendable, Equatable {
         package let trace: TraceID
         package let value: Double
-        /// Milliseconds since the Unix epoch.
+        /// The time of the observation in milliseconds since the Unix epoch.
         package let time: Int64
     }
 
@@ -34,7 +34,7 @@ package struct MetricFamily: Sendable, Equatable {
     package struct Series: Sendable, Equatable {
         /// The suffix of the metric name: `_bucket`, `_sum` or `_count` for a histogram, otherwise empty.
         package var suffix: String
-        /// The labels, sorted by name, names distinct.
+        /// The labels, sorted by name; no name occurs twice.
         package var labels: [MetricLabel]
         package var value: Value
         /// The exemplar, which only a histogram bucket can have.

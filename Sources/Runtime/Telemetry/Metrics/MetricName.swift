@@ -1,4 +1,4 @@
-/// Makes names that the exposition format allows.
+/// Sanitises metric and label names so that they are valid in the exposition format.
 enum MetricName {
     /// Replaces each character that is not allowed in a metric name with `_`.
     ///

@@ -27,8 +27,8 @@ package enum OpenMetricsText {
 
     /// Returns the name and type for the `# TYPE` line of a metric.
     ///
-    /// A counter is declared without its `_total` suffix. If it lacks the suffix, or the shortened name is already in
-    /// `names`, it keeps its name and is declared with the type `unknown`.
+    /// A counter is declared without its `_total` suffix. If the counter's name lacks that suffix, or another metric in
+    /// `names` already has the shortened name, the counter keeps its full name and is declared with the type `unknown`.
     private static func declaration(
         of family: MetricFamily,
         among names: Set<String>

@@ -96,7 +96,8 @@ package enum ProcessMetrics {
             // parentheses.
             let commandEnd = stat.lastIndex(of: ")")
         else { return (nil, nil) }
-        // The first word after the command is field 3.
+        // `fields[0]` is field 3 in the numbering of proc(5), because fields 1 and 2 are the process ID and the command
+        // name.
         let fields = stat[stat.index(after: commandEnd)...].split(separator: " ")
         guard fields.count > 19, let user = Double(fields[11]), let system = Double(fields[12]),
             let startTicks = Double(fields[19])

@@ -4,8 +4,9 @@ import Synchronization
 /// The swift-metrics backend that holds the metrics of this process for `/metrics`.
 ///
 /// Handlers with the same name and labels share one series. All series with one metric name must be of the same kind,
-/// such as counter or gauge. A series is not exposed if it is of another kind, or if its name already has
-/// ``maxSeriesPerName`` series. The counter ``droppedSeriesName`` counts such series.
+/// such as counter or gauge. A new series is not exposed if its kind differs from that of the existing series with its
+/// name, or if its name already has ``maxSeriesPerName`` series. The counter ``droppedSeriesName`` counts the series
+/// that are not exposed.
 package final class PrometheusMetricsRegistry: MetricsFactory, Sendable {
     /// The name of the counter of series that are not exposed.
     package static let droppedSeriesName = "engram_telemetry_series_dropped_total"
@@ -45,7 +46,7 @@ package final class PrometheusMetricsRegistry: MetricsFactory, Sendable {
         state.withLock { $0.collectors.append(collect) }
     }
 
-    /// A snapshot of all metrics, by name and labels.
+    /// Returns a snapshot of all metrics, sorted by name and then by labels.
     package func families() -> [MetricFamily] {
         let (live, collectors) = state.withLock { ($0.families, $0.collectors) }
         var families = live.map { name, family in

@@ -9,7 +9,7 @@ struct CallerTrace: Sendable, Equatable, ServiceContextKey {
     var span: UInt64?
     /// The caller's sampling decision; nil if the caller leaves it to this process.
     var isSampled: Bool?
-    /// The value of `tracestate`, which is only passed on.
+    /// The value of the `tracestate` header, which this process forwards without interpreting it.
     var state = ""
 }
 
@@ -97,7 +97,7 @@ extension CallerTrace {
 }
 
 extension ArraySlice<UInt8> {
-    /// Removes and returns what is before the next hyphen.
+    /// Removes the bytes up to and including the next hyphen, and returns them without the hyphen.
     fileprivate mutating func takePart() -> Self {
         let part = prefix { $0 != UInt8(ascii: "-") }
         self = self[part.endIndex...].dropFirst()

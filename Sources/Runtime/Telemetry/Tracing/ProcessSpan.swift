@@ -44,7 +44,7 @@ package final class ProcessSpan: Tracing.Span {
     private let isFirst: Bool
     private let state: Mutex<State>
 
-    /// The maximum size in bytes of a text, such as a query or a statement.
+    /// The maximum size in bytes of a string in a span, such as a query or a statement; a longer string is truncated.
     static let maximumTextSize = 2048
     static let maximumAttributes = 32
 

@@ -144,8 +144,8 @@ package final class ProcessTracer: Tracer {
             case .job(isRare: false): sampling.includes(span.trace)
             }
         guard isSampled else { return nil }
-        // Apply no rate limit to a call from another process. That process has already applied its own limit, and a
-        // second limit would leave gaps in its traces.
+        // Do not rate-limit a call from another process. The calling process has already applied its own rate limit,
+        // and a second limit here would drop spans from traces that the caller records.
         return first(span, of: start.tenant, after: caller, isLimited: start.cause != .call)
     }
 

@@ -1,7 +1,8 @@
-/// A group of traces with the same tenant, name and origin, which share a rate limit and a part of the span queue.
+/// A group of traces that share a rate limit and a part of the span queue.
 ///
-/// Because each lane has its own limit, a client that asks for a trace of every request cannot starve other tenants or
-/// routes. The number of lanes is fixed, so unrelated traces may fall into the same lane.
+/// A trace's lane is a hash of its tenant, its name, and whether the caller sent a trace context. Because each lane has
+/// its own limit, a client that asks for a trace of every request cannot starve other tenants or routes. The number of
+/// lanes is fixed, so unrelated traces may fall into the same lane.
 struct TraceLane: Sendable, Equatable {
     static let count = 1024
 

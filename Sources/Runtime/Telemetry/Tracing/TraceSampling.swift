@@ -9,7 +9,7 @@ package struct TraceSampling: Sendable, Equatable {
 
     package init() {}
 
-    /// Whether a trace is sampled, based on the low 56 bits of its ID, which W3C asks to be random.
+    /// Whether a trace is sampled, based on the low 56 bits of its ID, which W3C Trace Context recommends to be random.
     func includes(_ id: TraceID) -> Bool {
         ratio >= 1 || Double(id.low & (1 << 56 - 1)) < ratio * 0x1p56
     }

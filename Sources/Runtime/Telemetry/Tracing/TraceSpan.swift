@@ -2,8 +2,8 @@ internal import Tracing
 
 /// A span that is being recorded by the tracer that was bootstrapped into swift-distributed-tracing.
 ///
-/// Work that is not sampled has no span and no context, so callers get an optional span. Tracing then costs one
-/// task-local lookup, and `span?.set(…)` does not compute its arguments.
+/// Work that is not sampled has no span and no context, so callers get an optional span. For unsampled work, tracing
+/// costs only one task-local lookup, and `span?.set(…)` does not compute its arguments.
 @usableFromInline
 package final class TraceSpan: Sendable {
     private let span: any Tracing.Span

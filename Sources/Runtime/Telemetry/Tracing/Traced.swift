@@ -2,7 +2,7 @@ internal import Tracing
 
 /// Runs work as a span of the current trace, if there is one.
 ///
-/// It is inlined, so that work without a trace is called directly.
+/// The function is inlined, so that `work` is called directly when there is no trace.
 @inlinable @inline(__always)
 package func traced<Value, Failure: Error>(
     _ name: String,

@@ -82,8 +82,8 @@ extension SQLObjectCatalog {
                     ) { _ in true }
                     guard !found.isEmpty else { throw MoveRefused() }
                     try deleteBody(body, connection)
-                    // Lock the row of `bucket` last, so that other moves do not have to wait while this block's bytes
-                    // are deleted.
+                    // Lock the row of the table `bucket` last, so that moves of other blocks do not have to wait while
+                    // this block's bytes are deleted.
                     guard try Self.lockBucket(if: "location = \(location)", connection),
                         try Self.nameUpload(key, of: block, connection)
                     else { throw MoveRefused() }
@@ -150,8 +150,8 @@ extension SQLObjectCatalog {
             values (\(key), \(block.tenant), \(block.range.start), \(block.range.end), 'uploading', \(.now))
             """
         )
-        // Record the object as already seen by the current sweep. A sweep that is running then need not check whether
-        // the object is missing from the bucket.
+        // Record the object as already seen by the current sweep, so that a running sweep need not check whether the
+        // object is missing from the bucket.
         try connection.execute(
             "insert into bucket_objects (object_key, sweep) select \(key), sweep from bucket"
         )

@@ -14,9 +14,9 @@ extension SQLObjectCatalog {
     func beginSweep(_ sweep: String, found: String, isOwner: Bool) async throws -> Bool {
         try await store.write(.cluster) { connection in
             // Each sweep writes its name to the bucket, and `found` is the name that this sweep has read there. Check
-            // whether this database knows that name. The name is known if it equals the column `sweep`, which holds the
-            // name of the last sweep. It is also known if it equals `sweep_found`, the name that the last sweep read,
-            // because the last sweep may have stopped before it wrote its own name.
+            // whether this database knows that name. Normally `found` equals the column `sweep`, which holds the name
+            // of the previous sweep. If the previous sweep stopped before it wrote its name, `found` instead equals the
+            // column `sweep_found`, which holds the name that the previous sweep read.
             let isUnknown = try Self.lockBucket(
                 if: "sweep <> \(found) and sweep_found <> \(found)",
                 connection

@@ -119,7 +119,9 @@ struct SQLObjectCatalog<Store: SQLStore>: ObjectCatalog {
         "tenant_id = \(block.tenant) and block_id = \(block.id) and object_key = \(block.objectKey ?? "")"
     }
 
-    /// Locks the row of `bucket` until the transaction ends, if it meets a condition.
+    /// Locks the row of the table `bucket` until the transaction ends, if the row meets `condition`.
+    ///
+    /// - Returns: Whether the row meets the condition.
     static func lockBucket(
         if condition: SQLStatement,
         _ connection: Store.Connection
