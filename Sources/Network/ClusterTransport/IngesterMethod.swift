@@ -46,7 +46,7 @@ enum IngesterMethod: String, CaseIterable {
     /// Asks for the stamp of the ingester's write-ahead log, a number that increases as the log grows.
     ///
     /// Takes a ``SelectMessage`` whose `label` holds the last stamp that the caller has seen; returns a list with the
-    /// current stamp. If the log never reached the stamp that the caller saw, the ingester is running on an old copy of
+    /// current stamp. If the log has never had the stamp that the caller saw, the ingester is running on an old copy of
     /// its disk.
     case logStamp = "LogStamp"
     /// Takes a ``SelectMessage`` whose `label` names another ingester that has missed writes; returns an empty list.

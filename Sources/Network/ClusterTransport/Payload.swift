@@ -35,7 +35,7 @@ struct Payload: Sendable {
     /// Size of the message without its prefix.
     var size: Int { bytes.readableBytes - Self.prefixSize }
 
-    /// The kind in the header of the message; nil if it is too short.
+    /// The message kind from the ``WireHeader``; nil if the message is too short to contain it.
     var kind: UInt8? { bytes.getInteger(at: bytes.readerIndex + Self.prefixSize + 1) }
 
     func decode<Message: WireMessage>(_ type: Message.Type) throws(RPCMessageError) -> Message {

@@ -8,15 +8,15 @@ package struct TransportSettings: Sendable, Equatable {
     package var writeTimeout: Duration = .seconds(10)
     /// Maximum duration of a read, from the call to the last piece of its response.
     package var readTimeout: Duration = .seconds(120)
-    /// If the oldest write has no response after this time, new writes are refused at once.
+    /// The time that the oldest pending write may wait for its response before new writes are refused at once.
     ///
-    /// While the server still answers other writes, only the tenants with such an old write are refused. The default is
-    /// longer than a write to a busy disk takes, and short enough that few writes pile up in the meantime.
+    /// While the server still answers other writes, only the tenants that have an overdue write are refused. The
+    /// default is longer than a write to a busy disk takes, and short enough that few writes pile up in the meantime.
     package var slowAfter: Duration = .seconds(2)
     /// Maximum number of writes of one client that wait for a response; further writes are refused at once.
     ///
-    /// A distributor limits the writes that continue in the background after their request was answered. The default
-    /// here is below that limit, so that the writes to one slow ingester cannot use it up.
+    /// A distributor has its own limit on background writes, which continue after their request was answered. This
+    /// default is lower than the distributor's limit, so that the writes to one slow ingester cannot use up that limit.
     package var maximumPendingWrites = 512
     /// Maximum total size in bytes of one client's writes that wait for a response; further writes are refused at once.
     ///
@@ -30,7 +30,7 @@ package struct TransportSettings: Sendable, Equatable {
     ///
     /// A call can buffer up to twice this size, because its inbox holds received messages in addition to the window.
     package var answerWindowSize = TransportSettings.windowSize
-    /// Size in bytes at which a piece of a response is sent.
+    /// The approximate size in bytes of the pieces into which a long response is split.
     package var pieceSize = 512 << 10
     /// Maximum number of writes of one stream that a server processes at the same time.
     package var maximumConcurrentWrites = 64
@@ -52,17 +52,18 @@ package struct TransportSettings: Sendable, Equatable {
     package var drainTimeout: Duration = .seconds(30)
     /// Whether this process writes samples from clients; false if it writes only samples that it has produced itself.
     ///
-    /// The value is sent as a header of the push stream, because earlier versions would reject an unknown batch flag.
+    /// The value is sent once as a header of the push stream. It is not a flag of each batch, because earlier versions
+    /// would reject an unknown flag.
     package var writesForClients = true
     /// How the calls are protected.
     package var security = TransportSecurity.plaintextOnLoopback
 
     package init() {}
 
-    /// The HTTP/2 frame size in bytes; like `windowSize`, it is larger than the default.
+    /// The HTTP/2 frame size in bytes; it and `windowSize` are both larger than the defaults of HTTP/2.
     ///
-    /// With frames of 16 KiB, TLS is 10 to 20 times slower; with a window of 64 KiB, every larger message has to wait
-    /// for the receiver.
+    /// With the default frame size of 16 KiB, TLS is 10 to 20 times slower. With the default window of 64 KiB, the
+    /// sender of any larger message has to wait for the receiver.
     static let frameSize = 1 << 20
     static let windowSize = 8 << 20
 
@@ -93,7 +94,8 @@ package struct TransportSettings: Sendable, Equatable {
 extension TransportSettings {
     /// The wait before the next attempt to connect.
     ///
-    /// It is random, because all clients of a server lose their connections at the same time.
+    /// The wait is randomised so that the clients of a server, which all lose their connections together, do not all
+    /// reconnect at the same moment.
     func reconnectDelay(afterFailures failures: Int) -> Duration {
         Backoff(first: shortestReconnectDelay, longest: longestReconnectDelay)
             .wait(afterFailures: failures, jitter: .random(in: 0.5...1))

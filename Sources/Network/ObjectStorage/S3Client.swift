@@ -58,7 +58,7 @@ package struct S3Client: ObjectStore {
 
     package func put(_ bytes: [UInt8], as key: String) async throws {
         var headers = objectHeaders
-        // Some services check only this checksum, and buckets with Object Lock demand it.
+        // Send `Content-MD5`, because some services check no other checksum, and buckets with Object Lock require it.
         if let sum = Digests.md5(bytes) { headers.append(("content-md5", sum)) }
         let request = S3Request(.put, key: try whole(key), headers: headers, body: bytes)
         try await session.perform(request, size: bytes.count) { try await $0.confirmStored() }

@@ -173,8 +173,8 @@ final class S3Session: Sendable {
     }
 
     private static func prepareAfterFault(_ request: inout HTTPClientRequest, body: [UInt8]) {
-        // Close the connection after this attempt. It may be connected to a broken server, and the pool would otherwise
-        // reuse it.
+        // The previous attempt failed, so the connection may lead to a broken server. Close it after this attempt, so
+        // that the pool does not reuse it.
         request.headers.add(name: "connection", value: "close")
         if body.count >= DelayedBody.minimumSize {
             request.body = .stream(DelayedBody(body), length: .known(Int64(body.count)))

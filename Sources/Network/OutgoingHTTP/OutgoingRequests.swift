@@ -5,9 +5,9 @@ internal import NIOCore
 internal import NIOHTTP1
 internal import NIOSSL
 
-/// The HTTP client setup with which a server fetches token key sets and sends alerts to Alertmanagers and webhooks.
+/// The HTTP client setup that Engram uses to fetch the key sets for verifying tokens, and to send alerts.
 ///
-/// Redirects are not followed, because they lead to addresses that the operator has not named.
+/// Redirects are not followed, because they could lead to addresses that the operator has not configured.
 package struct OutgoingRequests: Sendable {
     /// The environment, which names proxies (`https_proxy`) and additional certificate authorities (`SSL_CERT_FILE`).
     package let environment: [String: String]
@@ -99,8 +99,9 @@ package struct OutgoingRequests: Sendable {
         /// Sends a request, and reads its response within the time limits.
         ///
         /// - Parameters:
-        ///   - request: If it has a TLS configuration, the authorities of `SSL_CERT_FILE` are added to it.
-        ///   - read: Reads as much of the body as it needs.
+        ///   - request: The request. If it has its own TLS configuration, the certificate authorities in
+        ///     `SSL_CERT_FILE` are added to that configuration.
+        ///   - read: Receives the response, and may read all or only part of the body.
         package func send<Value: Sendable>(
             _ request: HTTPClientRequest,
             read: @escaping @Sendable (HTTPClientResponse) async throws -> Value

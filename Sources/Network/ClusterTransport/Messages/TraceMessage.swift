@@ -3,8 +3,9 @@ internal import Telemetry
 
 /// The trace context of the next batch on the push stream.
 ///
-/// It is a message because the headers of a stream are sent only once. Earlier versions refuse this message, so it is
-/// sent only to a server whose response has ``header``.
+/// The context travels as a message, because it differs for each batch and the headers of a stream are sent only once.
+/// Earlier versions refuse this message, so the client sends it only if the server's response headers include
+/// ``header``.
 struct TraceMessage: WireMessage {
     static let kind: UInt8 = 14
     /// The header by which a server says that it records traces.

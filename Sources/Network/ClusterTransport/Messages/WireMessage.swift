@@ -1,6 +1,6 @@
-/// A message between Engram's processes; `docs/reference/formats/rpc.md` shows the bytes of each.
+/// A message between Engram's processes; `docs/reference/formats/rpc.md` shows the byte layout of each message.
 ///
-/// Integers and columns are little-endian, which is the memory order of all supported machines.
+/// Integers and columns are little-endian, which is the byte order of all supported machines.
 protocol WireMessage: Sendable {
     static var kind: UInt8 { get }
 
@@ -56,7 +56,8 @@ extension WireMessage {
         let needs = try reader.integer(UInt16.self)
         guard needs == 0 else { throw .unknownNeeds(needs) }
         try self.init(from: &reader)
-        // Later versions append their new fields after those of this version.
+        // Allow trailing bytes in a message of a newer version, because that version may append new fields after the
+        // known ones.
         if !reader.isNewer { try reader.finish() }
     }
 

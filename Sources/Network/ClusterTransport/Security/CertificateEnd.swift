@@ -6,8 +6,8 @@ package struct CertificateEnd: Sendable, Equatable {
     package let notAfter: Int64
     /// The time at which warnings about the expiry begin.
     ///
-    /// This is 14 days before expiry, or after three quarters of the validity period if that is later. A certificate
-    /// that is renewed automatically is replaced before this time.
+    /// This is 14 days before expiry, or after three quarters of the validity period if that is later. Automatic
+    /// renewal normally replaces a certificate before this time, and so causes no warning.
     package let noticeAt: Int64
 
     private static let longestNotice: Int64 = 14 * 86_400

@@ -1,6 +1,6 @@
 internal import MetricsModel
 
-/// Why the files are not a valid identity; `part` is the file with the fault.
+/// Why the files are not a valid TLS identity; the ``IdentityFiles/Part`` of a case says which file has the fault.
 package enum IdentityError: Error, Equatable, CustomStringConvertible {
     case unreadable(IdentityFiles.Part, path: String, reason: String)
     /// The file has no certificate or key.

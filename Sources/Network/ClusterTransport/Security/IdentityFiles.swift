@@ -58,7 +58,8 @@ package struct IdentityFiles: Sendable, Equatable {
                 throw .unreadable(part, path: path, reason: Self.lastError)
             }
             guard count > 0 else {
-                // In PEM only comments can be non-ASCII, so the raw bytes are usable if decoding fails.
+                // If the text encoding cannot be decoded, use the raw bytes. They are still usable, because in PEM only
+                // comments can contain non-ASCII characters.
                 return (try? FileText.decode(bytes)).map { Array($0.utf8) } ?? bytes
             }
             bytes.append(contentsOf: buffer[..<count])

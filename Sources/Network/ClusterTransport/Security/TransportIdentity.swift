@@ -25,7 +25,8 @@ package final class TransportIdentity: Sendable {
         case refused(IdentityError)
     }
 
-    /// The name that every server's certificate must have; nil for the host that is called.
+    /// The name that the certificate of every called server must contain; nil to expect the host in the server's
+    /// address.
     let serverName: String?
     package let purpose: Purpose
     private let files: IdentityFiles
@@ -34,7 +35,9 @@ package final class TransportIdentity: Sendable {
 
     private struct State {
         var contexts: IdentityContexts
-        /// The file contents or read error that was last accepted or reported; a check compares the files with it.
+        /// The result of reading the files when they were last accepted or refused.
+        ///
+        /// ``look(now:)`` detects changes by comparing a new read with this result.
         var last: Result<IdentityBytes, IdentityError>
         /// File contents whose key and certificate did not match at the last check.
         ///
@@ -79,9 +82,9 @@ package final class TransportIdentity: Sendable {
 
     /// Checks the files for changes; called repeatedly by one task.
     ///
-    /// Compares the whole content, so that it also detects changes behind a symbolic link or within a tick of the file
-    /// system's clock. A key that does not match the certificate is reported only if the next check finds the same
-    /// files.
+    /// The check compares the file contents, because modification times can miss a change behind a symbolic link or
+    /// within one tick of the file system's clock. A key that does not match the certificate is reported only if the
+    /// next check finds the same files.
     package func look(now: Int64) -> Look {
         let found = Result { () throws(IdentityError) in try files.read() }
         guard state.withLock({ $0.last != found }) else { return .unchanged }

@@ -4,7 +4,7 @@ internal import NIOTLS
 
 /// How the calls between processes are protected.
 package enum TransportSecurity: Sendable, Equatable {
-    /// No encryption; calls to and from other machines are therefore not allowed.
+    /// No encryption, and only loopback addresses are allowed, so calls cannot reach or come from other machines.
     case plaintextOnLoopback
     /// No encryption; for networks that nobody else can reach, or that encrypt by themselves.
     case plaintext
@@ -13,7 +13,7 @@ package enum TransportSecurity: Sendable, Equatable {
     /// Like ``mutual(_:)``, but also accepts incoming calls without TLS; for use while a cluster migrates to TLS.
     case mutualOrPlaintext(TransportIdentity)
 
-    /// Whether calls of this process have TLS.
+    /// Whether the outgoing calls of this process use TLS.
     var protectsCalls: Bool {
         switch self {
         case .plaintext, .plaintextOnLoopback: false
@@ -50,7 +50,8 @@ package enum TransportSecurity: Sendable, Equatable {
     ///
     /// Must be called on the channel's event loop.
     ///
-    /// - Parameter host: The name that is called; nil for an IP address, which must then be in the certificate.
+    /// - Parameter host: The host name of the server; nil if the server is called by its IP address, which must then be
+    ///   in the server's certificate.
     func protectCalling(_ channel: any Channel, host: String?) throws {
         switch self {
         case .plaintext, .plaintextOnLoopback: break
@@ -87,7 +88,8 @@ final class HandshakeWatch: ChannelInboundHandler, RemovableChannelHandler {
     private let name: String?
     private var isTold = false
 
-    /// - Parameter name: The name that a client expects in the certificate; nil for the IP address.
+    /// - Parameter name: The name that a client expects in the server's certificate; nil if it expects the server's IP
+    ///   address.
     init(
         _ side: RefusedHandshake.Side,
         _ identity: TransportIdentity,

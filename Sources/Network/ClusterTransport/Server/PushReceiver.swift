@@ -5,7 +5,7 @@ internal import Telemetry
 /// The server side of one push stream.
 struct PushReceiver: Sendable {
     let ingester: any IngesterClient
-    /// Whether the samples come from clients; false if a querier has produced them, such as the results of rules.
+    /// Whether the samples come from external clients; false for samples that a querier produced, such as rule results.
     let isFromClients: Bool
     /// Whether the client was told that it may send ``TraceMessage``.
     let takesTraces: Bool

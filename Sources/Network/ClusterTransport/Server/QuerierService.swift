@@ -43,7 +43,7 @@ struct QuerierService: CallService {
 }
 
 extension RPCServer {
-    /// The server of a querier; answers the calls of ``RemoteQuerierClient``.
+    /// Creates the server of a querier, which answers the calls of ``RemoteQuerierClient``.
     ///
     /// - Parameter key: A secret that callers have to know.
     package convenience init(

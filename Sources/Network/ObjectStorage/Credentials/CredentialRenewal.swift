@@ -42,8 +42,8 @@ struct CredentialRenewal {
                 (validUntil, nextFetch) = (.max, now + Self.interval)
                 return
             }
-            // Keep credentials that seem to have expired usable for a short time. The local clock may be wrong, so let
-            // the bucket decide whether they are valid.
+            // Even if the fresh credentials seem to have expired already, use them for a short time. The local clock
+            // may be wrong, so let the bucket decide whether they are valid.
             validUntil = max(end, now + Self.interval)
             nextFetch = max(end - Self.lead, (now + validUntil) / 2)
         }

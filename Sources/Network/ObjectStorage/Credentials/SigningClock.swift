@@ -11,6 +11,8 @@ final class SigningClock: Sendable {
     /// Milliseconds since the Unix epoch.
     var now: Int64 { clock.wallClock + offset.load(ordering: .relaxed) }
 
+    /// Adjusts this clock to the bucket's time, which is given in milliseconds since the Unix epoch.
+    ///
     /// - Returns: The number of milliseconds by which the bucket's clock is ahead of this machine's clock.
     func set(to time: Int64) -> Int64 {
         let difference = time - clock.wallClock

@@ -36,8 +36,8 @@ struct RequestQueue<Request> {
     mutating func end(for tenant: TenantID?) -> Request? {
         count(-1, for: tenant)
         guard let index = order.firstIndex(where: mayRun) else { return nil }
-        // The search skips only background work that has reached its own in-flight limit. If that happened, the swap
-        // and the removal below leave the background work at the front of `order`.
+        // `index` is past the front of `order` only if background work is at the front and has reached its own
+        // in-flight limit. In that case, the swap and the removal below keep the background work at the front.
         order.swapAt(index, order.startIndex)
         let next = order.removeFirst()
         let request = waiting[next]?.popFirst()

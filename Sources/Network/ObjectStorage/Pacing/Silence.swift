@@ -1,8 +1,8 @@
 /// Tracks whether the bucket has stopped answering, so that queries can use a shorter timeout.
 ///
-/// Requests are still sent while the bucket is silent, and the first response ends the silence. The silence also ends
-/// after a minute, so that a bucket that is merely slow gets the full timeouts again. Times are milliseconds of a
-/// monotonic clock.
+/// A silence begins when an attempt times out. Requests are still sent during a silence, and the first response ends
+/// it. The silence also ends after a minute, so that a bucket that is merely slow gets the full timeouts again. Times
+/// are milliseconds of a monotonic clock.
 struct Silence {
     private static let duration: Int64 = 60_000
 
@@ -16,7 +16,7 @@ struct Silence {
         end = .min
     }
 
-    /// Records an attempt that timed out; it is ignored if other requests were answered meanwhile.
+    /// Records an attempt that timed out, which begins a silence unless another request was answered since `start`.
     mutating func recordTimeout(since start: Int64, at now: Int64) {
         if lastResponse <= start { end = now + Self.duration }
     }

@@ -3,8 +3,8 @@ internal import NIOCore
 /// A request body that is sent only after a pause following the headers.
 ///
 /// A server that refuses a large request closes the connection, and a client that is still sending may see the closed
-/// connection but not the error response. The pause lets the response arrive first. `Expect: 100-continue` is meant for
-/// this, but the HTTP client does not wait for it.
+/// connection but not the error response. The pause lets the response arrive first. `Expect: 100-continue` is meant to
+/// solve this problem, but the HTTP client does not wait for the server's `100 Continue`.
 struct DelayedBody: AsyncSequence, AsyncIteratorProtocol, Sendable {
     /// The minimum size in bytes of a delayed body; smaller bodies fit into the socket buffers.
     static let minimumSize = 64 << 10

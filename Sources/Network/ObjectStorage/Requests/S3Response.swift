@@ -4,7 +4,7 @@ internal import Foundation
 internal import NIOCore
 internal import NIOHTTP1
 
-/// Reads the responses of a bucket, and throws ``AttemptFailure`` for any but the expected one.
+/// Reads a response of a bucket, and throws ``AttemptFailure`` unless it is the expected response to the request.
 struct S3Response {
     let response: HTTPClientResponse
 
@@ -74,7 +74,8 @@ struct S3Response {
         do {
             root = try await document(upTo: Self.maximumListSize)
         } catch let failure as AttemptFailure where failure.reason == .missing {
-            // A "missing" error for a listing means that the service has interpreted the bucket name as an object key.
+            // A listing names no object. If the service reports a missing object anyway, it has taken the bucket name
+            // for an object key.
             throw AttemptFailure(
                 .refusal,
                 "the bucket cannot be listed; objects.endpoint must not end with its name (\(failure.cause))"

@@ -12,7 +12,8 @@ struct TrustRoots: Sendable {
             key: "objects.tlsTrustRootsFile",
             variable: "AWS_CA_BUNDLE"
         )
-        // `SSL_CERT_FILE` applies to all programs, so an invalid file is ignored instead of failing the start.
+        // `SSL_CERT_FILE` is shared with other programs and may not be meant for Engram. If the file is invalid, ignore
+        // it instead of refusing to start.
         let general = variables.file("SSL_CERT_FILE").flatMap { (try? Self(files: [$0]))?.files }
         try self.init(files: (own.map { [$0] } ?? []) + (general ?? []))
     }

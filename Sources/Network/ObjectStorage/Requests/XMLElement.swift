@@ -1,7 +1,7 @@
 /// An element of the small XML documents that S3 and STS answer with.
 ///
-/// Attributes and prefixes of namespaces are dropped. A document with a type definition is refused, so that no entity
-/// expands to more than one character.
+/// Attributes and namespace prefixes are dropped. A document with a `DOCTYPE` is refused, so that it cannot define
+/// entities that expand to large texts.
 struct XMLElement: Sendable, Equatable {
     let name: String
     private(set) var children: [XMLElement] = []
@@ -98,7 +98,9 @@ extension ArraySlice<UInt8> {
         return true
     }
 
-    /// Consumes the bytes through the first `mark`, and returns the bytes before it; nil if `mark` does not occur.
+    /// Consumes the bytes up to and including the first occurrence of `mark`, and returns the bytes before `mark`.
+    ///
+    /// Returns nil if `mark` does not occur.
     fileprivate mutating func take(through mark: String) -> ArraySlice<UInt8>? {
         let mark = Array(mark.utf8)
         var index = startIndex

@@ -30,8 +30,8 @@ struct AuditMiddleware: RouterMiddleware {
 
     /// Whether a request calls an admin route to change state.
     ///
-    /// Some admin routes are normally called with GET, and change state only if they get parameters. On these routes, a
-    /// GET or HEAD request without parameters is not a change.
+    /// Some admin routes are normally called with GET, and change state only if the request has query parameters. On
+    /// these routes, a GET or HEAD request without query parameters is not a change.
     private func isChange(_ request: Request) -> Bool {
         guard route.scope == .admin, route.changesState else { return false }
         return ![.get, .head].contains(request.method) || route.methods.first != .get

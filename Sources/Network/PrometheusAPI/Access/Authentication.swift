@@ -14,7 +14,7 @@ package enum Authentication: Sendable {
 
     static let field = HTTPField.Name("X-Scope-OrgID")
 
-    /// The tenants of a request that has no token; nil if its route needs no tenant.
+    /// Returns the tenants of a request in the modes that use no access tokens; nil if the route needs no tenant.
     func tenants(of request: Request, for access: Route.Access) throws(TenantError) -> TenantSet? {
         if access == .anyone || access == .operators { return nil }
         if case .none(let tenant) = self { return TenantSet(tenant) }
@@ -25,8 +25,8 @@ package enum Authentication: Sendable {
 
     /// Returns the request with the tenants from its path copied into `X-Scope-OrgID`.
     ///
-    /// This way the same rules apply to path and header. If a request has both, they have to agree. So a client cannot
-    /// use the path to override the header that a proxy has set.
+    /// This way the same rules apply to path and header. If a request names tenants in both, they must agree, so that a
+    /// client cannot use the path to override the header that a proxy has set.
     func naming(_ request: Request, _ context: APIContext) throws -> Request {
         if case .none = self { return request }
         guard let field = Self.field, let part = context.parameters.get("tenant") else {

@@ -29,11 +29,11 @@ package struct HostPolicy: Sendable {
     /// Whether the server answers for every host name.
     var allowsAll: Bool { names.isEmpty ? !isLocal : names.contains("*") }
 
-    /// Whether the server answers for a host.
+    /// Whether the server accepts a request with this `Host` header.
     ///
-    /// Without a list of host names, the server refuses only a `Host` that could come from a DNS rebinding attack. Such
-    /// a `Host` contains a dot, as every public DNS name does. It also contains this server's port, because the browser
-    /// connects directly. Requests through a proxy carry the proxy's port, and are allowed.
+    /// If no host names are configured, the server refuses only a `Host` that could come from a DNS rebinding attack.
+    /// In such an attack, the `Host` contains a dot, as every public DNS name does. It also contains this server's
+    /// port, because the browser connects directly. Requests through a proxy carry the proxy's port, and are allowed.
     ///
     /// - Parameters:
     ///   - authority: The value of `Host`; nil if there is none.

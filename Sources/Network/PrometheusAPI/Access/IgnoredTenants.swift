@@ -7,10 +7,10 @@ internal import Querying
 internal import Synchronization
 internal import Telemetry
 
-/// Records the tenant names that requests send but that are ignored, because `auth.mode` is `none`.
+/// Records the tenant names that clients send while `auth.mode` is `none`, a mode in which these names are ignored.
 ///
-/// In that mode all data belong to one tenant. Data that were stored together cannot be separated later, so operators
-/// have to be warned.
+/// In that mode all data belong to one tenant. Operators have to be warned, because the data of different clients
+/// cannot be separated once they are stored together.
 package final class IgnoredTenants: Sendable {
     /// The maximum number of names that are remembered and logged.
     static let maximumCount = 100

@@ -33,7 +33,8 @@ package actor KnownTenants {
 
     private func list() async throws -> [TenantID] {
         defer { listedAt = .now }
-        // Ask the ingesters before the store, so that a tenant that is flushed in between is not missed.
+        // Ask the ingesters before the catalog. In the opposite order, a tenant whose samples move from ingesters to
+        // blocks between the two calls would be missed.
         let recent = await statistics.statistics(nil)
         guard recent.hasAllTenants else {
             throw APIError(

@@ -20,8 +20,8 @@ struct TenantPattern {
             throw APIError(.badData, "a pattern of tenants has 2 to \(Self.maximumSize) bytes")
         }
         self.text = text
-        // Check that each alternative is a valid tenant name. Such a name may contain `*`, but no other character that
-        // is special to `fnmatch`.
+        // Check that each alternative is a valid tenant name. A valid name may contain `*`, but no other character that
+        // is special to `fnmatch`, so `*` is the only wildcard.
         alternatives = try text.dropFirst().split(separator: "|").map {
             try TenantID(String($0)).name
         }

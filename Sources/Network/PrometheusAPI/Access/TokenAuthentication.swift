@@ -31,7 +31,8 @@ package final class TokenAuthentication: Sendable {
     /// - Parameters:
     ///   - hasTLS: Whether the connection has TLS.
     ///   - allowsFederation: Whether a request may read the data of several tenants.
-    ///   - hasPattern: Whether the request has a tenant pattern; it is resolved later, so no tenants are returned.
+    ///   - hasPattern: Whether the request has a tenant pattern. If so, the returned `tenants` is nil, because the
+    ///     pattern is resolved later.
     /// - Returns: The caller and the tenants of the request; nil if the route needs no access token.
     func admit(
         _ request: Request,
@@ -66,10 +67,10 @@ package final class TokenAuthentication: Sendable {
         }
     }
 
-    /// Refuses a wrong token only after a pause.
+    /// Returns the caller that a token belongs to; a wrong token is refused only after a pause.
     ///
-    /// This slows down clients that try again and again. It also gives this process time to learn of a newly created
-    /// token, because the token is looked up again after the pause.
+    /// The pause slows down clients that try again and again. It also gives this process time to learn of a newly
+    /// created token, because the token is looked up again after the pause.
     private func caller(presenting token: String) async throws -> Caller {
         do throws(AccessRefusal) {
             return try directory.caller(presenting: token)

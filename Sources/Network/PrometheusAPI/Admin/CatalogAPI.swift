@@ -19,7 +19,7 @@ package struct CatalogAPI: Sendable {
     static let maximumDays: Int64 = 400
     /// The maximum number of tenants in one response.
     static let maximumTenants = 10_000
-    /// The number of days that are shown if `start` is missing, including the last day.
+    /// The number of days that are shown if `start` is missing; the last of them is the day of `end`.
     static let standardDays: Int64 = 7
 
     /// - Parameter spoolDirectory: The directory that holds long responses while clients read them.

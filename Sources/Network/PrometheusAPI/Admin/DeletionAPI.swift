@@ -8,9 +8,11 @@ internal import Querying
 
 /// Deletion of series, as in Prometheus' administration API.
 ///
-/// Queries leave deleted samples out as soon as the request is answered. Compaction removes their bytes later.
+/// As soon as a deletion request has been answered, queries omit the deleted samples. Compaction removes their bytes
+/// later.
 package struct DeletionAPI: Sendable {
-    /// Stops everything that would write to a tenant again, such as its rules.
+    /// Called before a tenant is deleted, to stop everything that would write new samples for the tenant, such as its
+    /// rules.
     ///
     /// If it throws, nothing is deleted.
     package var willDeleteTenant: @Sendable (TenantID) async throws -> Void = { _ in }

@@ -21,7 +21,8 @@ final class DeletionBacklog: Sendable {
         (self.store, self.querier) = (store, querier)
     }
 
-    /// Runs `order`, which stores a request with these selectors, unless the backlog has no room for it.
+    /// Calls `order` to store a deletion request with these selectors, unless the request would exceed the tenant's
+    /// limits.
     func admit(
         _ selectors: [String],
         of tenant: TenantID,

@@ -37,7 +37,7 @@ package struct IngesterAPI: Sendable {
 
     var routes: [Route] {
         let flushing = Route(
-            // Cortex accepts both methods.
+            // Cortex accepts both POST and GET on this route.
             [.post, .get],
             ["/ingester/flush", "/flush"],
             for: .operators,
@@ -117,7 +117,10 @@ package struct IngesterAPI: Sendable {
         )
     }
 
-    /// Sets the mode that a request names, and answers with the mode that is in force.
+    /// Sets the ingester to the mode in the `mode` parameter, `ACTIVE` or `READONLY`, and responds with the current
+    /// mode.
+    ///
+    /// Without the parameter, the mode is only reported.
     private static func mode(_ form: FormParameters, _ control: Control) -> Response {
         do {
             switch form.first("mode")?.uppercased() {

@@ -44,7 +44,8 @@ package struct LimitsAPI: Sendable {
 
     private let limits: @Sendable (TenantID, _ onlyOverrides: Bool) -> Shown
 
-    /// - Parameter limits: Returns either all limits in force for a tenant, or only the tenant's overrides.
+    /// - Parameter limits: Returns all limits in force for a tenant, or only the tenant's overrides if `onlyOverrides`
+    ///   is true.
     package init(
         limits: @escaping @Sendable (TenantID, _ onlyOverrides: Bool) -> Shown
     ) {
@@ -104,9 +105,9 @@ package struct LimitsAPI: Sendable {
     }
 
     /// - Parameters:
-    ///   - withSources: Whether each value has its source beside it.
-    ///   - withChangeable: Whether each source is followed by ``Limit/isChangeable``.
-    ///   - withHelp: Whether each source is followed by the limit's key and what it does.
+    ///   - withSources: Whether each limit is an object with its value and ``Limit/source``, instead of a bare value.
+    ///   - withChangeable: Whether that object also has ``Limit/isChangeable``.
+    ///   - withHelp: Whether that object also has the limit's configuration key and description.
     private static func json(
         _ limits: [Limit],
         withSources: Bool,

@@ -17,13 +17,13 @@ package struct OperationsAPI: Sendable {
     package struct Sources: Sendable {
         /// The metrics of the process in the text format of Prometheus.
         package var metrics: @Sendable () -> String
-        /// The metrics in OpenMetrics, with exemplars; nil if the process has none.
+        /// The metrics in the OpenMetrics format, with exemplars; nil if the process does not offer that format.
         package var openMetrics: (@Sendable () -> String)?
         /// Whether the process can do its job; if not, the body has a line for each reason.
         package var readiness: @Sendable () -> (isReady: Bool, body: String)
         /// The configuration as YAML, with masked secrets.
         package var configuration: @Sendable (ShownValues, _ withNamesOfCortex: Bool) -> String
-        /// The per-tenant overrides as YAML; if the defaults are requested, the default limits instead.
+        /// The per-tenant overrides as YAML; for ``ShownValues/defaults``, the default limits instead.
         package var overrides: @Sendable (ShownValues, _ withNamesOfCortex: Bool) -> String
 
         package init(
@@ -73,7 +73,8 @@ package struct OperationsAPI: Sendable {
                 [.get],
                 ["/metrics"],
                 for: .operators,
-                // Require only the read scope, so that the token of a scraping Prometheus cannot change anything.
+                // Require only the read scope, so that a Prometheus can scrape this route with a token that cannot
+                // change anything.
                 scope: .read,
                 "Shows the metrics of the process.",
                 answers: [
@@ -155,7 +156,7 @@ package struct OperationsAPI: Sendable {
         }
     }
 
-    /// Returns `path` under every API prefix, because clients append it to the same base URL that they use for queries.
+    /// Returns `path` under every API prefix, because clients append `path` to the base URL that they use for queries.
     private static func paths(_ path: String) -> [String] { Route.prefixes.map { $0 + path } }
 
     private func route(

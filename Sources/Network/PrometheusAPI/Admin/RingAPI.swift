@@ -7,9 +7,10 @@ internal import JSONCoding
 
 /// Shows the ring of ingesters, and removes dead ones.
 package struct RingAPI: Sendable {
-    /// Removes an ingester from the ring; with `force`, even if samples may be missing afterwards.
+    /// Removes an ingester from the ring.
     ///
-    /// Returns the reason why samples may now be missing, or nil. Throws ``ForgetRefusal``.
+    /// If samples could be missing after the removal, the ingester is removed only if `force` is true. The result then
+    /// explains why samples may be missing; otherwise it is nil. Throws ``ForgetRefusal``.
     package typealias Forget = @Sendable (_ instance: String, _ force: Bool) async throws -> String?
 
     private let members: @Sendable () async -> [ShownMember]

@@ -10,7 +10,8 @@ package struct TenantStatisticsAPI: Sendable {
     let statistics: @Sendable (TenantID?) async -> ClusterStatistics
 
     /// - Parameters:
-    ///   - replicationFactor: How many times each series is counted in the sums.
+    ///   - replicationFactor: The number of ingesters that hold each series, and so how often a series is counted in
+    ///     the sums that `statistics` returns.
     ///   - statistics: Adds up the ingesters' statistics for one tenant, or for all tenants if passed nil.
     package init(
         replicationFactor: Int,

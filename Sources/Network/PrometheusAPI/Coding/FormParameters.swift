@@ -2,15 +2,15 @@ internal import Hummingbird
 
 /// Parameters of a request, from the URL and from a form body; repeated names keep their order.
 struct FormParameters {
-    /// The parameters; they are few and each is read once, so a linear search costs less than a dictionary.
+    /// The parameters as a list; they are few and each is read once, so a linear search is cheaper than a dictionary.
     private var pairs: [(name: String, value: String)] = []
     /// The names that were sent without an equals sign.
     private(set) var bareNames: [String] = []
     /// The parameters that the route declares, which are the only ones that may be read; nil if any may be read.
     private let declared: [Route.Parameter]?
 
-    /// - Parameter declared: The parameters of the route. A debug build traps if the handler reads an undeclared one,
-    ///   because it would be missing from `docs/reference/api.md`.
+    /// - Parameter declared: The parameters that the route declares. A debug build traps if the handler reads an
+    ///   undeclared parameter, because `docs/reference/api.md` lists only the declared ones.
     init(declared: [Route.Parameter]? = nil) { self.declared = declared }
 
     /// The parameters of the URL.

@@ -3,9 +3,9 @@ internal import NIOCore
 
 /// Writes the gzip format (RFC 1952) with zlib.
 final class GzipStream {
-    /// A window of 15 bits, plus 16, which selects the header of gzip instead of zlib's.
+    /// The `windowBits` argument of zlib: 15 selects a window of 32 KiB, and adding 16 selects the gzip header.
     private static let windowBits: Int32 = 15 + 16
-    /// zlib's default.
+    /// The `memLevel` argument of zlib, at its default value.
     private static let memoryLevel: Int32 = 8
 
     /// The zlib state, allocated on the heap because zlib keeps a pointer to it.
@@ -44,7 +44,8 @@ final class GzipStream {
         check: () throws -> Void
     ) throws -> ByteBuffer {
         let stream = try GzipStream(isSmallest: isSmallest)
-        // Reserve room for the worst case, so that nothing is copied. Memory that is not written costs nothing.
+        // Reserve room for the worst case, so that the buffer never has to grow and be copied. Pages that are never
+        // written take no physical memory.
         let bound = Int(deflateBound(stream.stream, UInt(bytes.readableBytes)))
         var result = ByteBufferAllocator().buffer(capacity: bound)
         try bytes.withUnsafeReadableBytes { input in

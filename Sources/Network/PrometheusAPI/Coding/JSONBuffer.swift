@@ -98,7 +98,7 @@ package struct JSONBuffer {
         points(timestamps, values) {}
     }
 
-    /// Writes a list of points in parts of ten thousand.
+    /// Writes a list of points, in parts of 10,000 points each.
     ///
     /// - Parameter check: Called before each part; an error that it throws ends the writing.
     package mutating func points(

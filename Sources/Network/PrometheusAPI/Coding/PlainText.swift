@@ -2,7 +2,7 @@ internal import MetricsModel
 
 /// Text that needs no escapes in JSON: ASCII without control characters, quotes, backslashes, `<`, `>` and `&`.
 enum PlainText {
-    /// Whether no byte has to be escaped or checked.
+    /// Whether every byte is plain, so that the text needs neither escaping nor UTF-8 validation.
     static func isPlain(_ text: UnsafeBufferPointer<UInt8>) -> Bool {
         specialCount(UnsafeRawBufferPointer(text)) == 0
     }
@@ -28,8 +28,9 @@ enum PlainText {
     /// - Returns: The number of bytes written; 0 if a name or value is not plain or the memory is too small.
     static func write(_ labels: Labels, to target: UnsafeMutableRawBufferPointer) -> Int {
         labels.key.withUnsafeBufferPointer { key in
-            // The size of the series key plus two braces is enough. Besides the name and the value, a label takes six
-            // bytes in JSON, and at least six in the series key.
+            // The JSON object needs at most the size of the series key plus two braces. Each label has six bytes of
+            // punctuation in JSON (four quotes, a colon and a comma), and at least six bytes of overhead in the series
+            // key.
             guard target.count >= key.count + 2 else { return 0 }
             var cursor = LabelCursor(key)
             var offset = 1

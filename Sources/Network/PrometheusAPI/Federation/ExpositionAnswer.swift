@@ -9,9 +9,9 @@ protocol ExpositionWriter {
     /// The number of native histograms that the format could not express.
     var omittedCount: Int { get }
 
-    /// Adds a sample with the labels of ``ExpositionFormat/labels(of:)``.
+    /// Adds a sample whose labels have been prepared by ``ExpositionFormat/labels(of:)``.
     ///
-    /// Samples have to be sorted by metric name, and within a metric by kind, floats first.
+    /// Samples have to be sorted by metric name. Within a metric, floats have to come before histograms.
     mutating func add(_ sample: NewestSample)
     /// Completes the output after the last sample.
     mutating func finish()

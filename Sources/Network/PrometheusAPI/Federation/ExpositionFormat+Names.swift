@@ -5,15 +5,16 @@ internal import TextFormats
 
 /// Escapes the names of metrics and labels so that the scraping client can parse them.
 extension ExpositionFormat {
-    /// The labels of a sample's series as they are exposed, with the name of the metric.
+    /// Returns the labels of a sample's series, including the metric name, in the form in which they are exposed.
     ///
     /// If an escaped label name collides with another name, underscores are appended until it is unique.
     func labels(of sample: NewestSample) -> Labels {
         var isClassic = false
         if case .histogram(let histogram) = sample.value { isClassic = histogram.usesCustomBounds }
         guard isClassic || !allowsAnyName else { return sample.labels }
-        // Whether a label keeps its name. An existing `le` label of a classic histogram is renamed, because the text
-        // writer or the client adds its own `le` label.
+        // Whether a label keeps its name. A histogram with custom bounds is exposed as a classic histogram, to whose
+        // buckets the text writer or the client adds an `le` label. If the series already has an `le` label, that label
+        // is therefore renamed.
         func stays(_ name: String) -> Bool {
             !(isClassic && name == "le")
                 && (allowsAnyName || MetricsSyntax.isPlain(name, as: .label))

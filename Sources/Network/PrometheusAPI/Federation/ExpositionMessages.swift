@@ -20,7 +20,8 @@ struct ExpositionMessages: ExpositionWriter {
     private var family = MessageWriter()
     private var last: (name: ByteString, kind: Kind, isClassic: Bool)?
 
-    /// The size in bytes beyond which a metric continues in a new message, so that no message is too large for clients.
+    /// The message size in bytes above which a family continues in a new message, so that no message is too large for
+    /// clients.
     private static let maximumSize = 1 << 20
 
     init() {}
@@ -60,7 +61,7 @@ struct ExpositionMessages: ExpositionWriter {
         }
     }
 
-    /// Writes the last family.
+    /// Appends the family that is being written to the output, with its length prefix.
     mutating func finish() {
         guard last != nil else { return }
         var length: [UInt8] = []

@@ -98,7 +98,8 @@ struct AnswerSpool: Sendable {
                 while offset < next {
                     let part = try spool.part(of: offset..<next)
                     try await writer.write(part)
-                    // Wait for the event loop: backpressure applies only once it has processed the earlier writes.
+                    // Wait until the event loop has processed this write. Only then does the channel apply backpressure
+                    // to the next write.
                     try await connection?.eventLoop.submit {}.get()
                     offset += part.readableBytes
                 }
@@ -122,9 +123,9 @@ struct AnswerSpool: Sendable {
         func part(of range: Range<Int>) throws -> ByteBuffer {
             guard range.lowerBound < stored, let file else {
                 let start = last.readerIndex + range.lowerBound - stored
-                // Send the last kilobyte in a separate write. A write of any size returns at once, and only the next
-                // write waits for the client. The extra write therefore keeps the memory claim alive until the client
-                // has read the earlier bytes.
+                // Send the last kilobyte in a separate write, so that the memory claim stays alive until the client has
+                // read the bytes before it. A single write would release the claim too early: a write of any size
+                // returns at once, and only the next write waits for the client.
                 let count = range.count > 64 << 10 ? range.count - 1024 : range.count
                 return last.getSlice(at: start, length: count) ?? ByteBuffer()
             }

@@ -1,9 +1,11 @@
 internal import MetricsModel
 internal import Querying
 
-/// Writes counts of series and labels in the shapes of Prometheus and Mimir.
+/// Writes counts of series and labels in the JSON formats of Prometheus and Mimir.
 enum CardinalityJSON {
-    /// Writes the response to Prometheus' `status/tsdb`, adding the range that was counted; times are in milliseconds.
+    /// Writes the response to Prometheus' `status/tsdb`.
+    ///
+    /// The response also includes the time range in which series were counted; times are in milliseconds.
     static func answer(
         _ answer: ReadAnswer<SeriesStatistics>,
         countedIn range: TimeRange

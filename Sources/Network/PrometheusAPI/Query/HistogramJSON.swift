@@ -31,7 +31,7 @@ enum HistogramJSON {
         json.raw("]")
     }
 
-    /// The bucket's boundary rule: 0 if it includes only its upper bound, 1 only the lower, 2 neither, 3 both.
+    /// The API's code for which bounds a bucket includes: 0 only the upper, 1 only the lower, 2 neither, 3 both.
     private static func rule(_ bucket: HistogramBucket) -> Int {
         if bucket.includesLower { return bucket.includesUpper ? 3 : 1 }
         return bucket.includesUpper ? 0 : 2

@@ -5,7 +5,9 @@ internal import Querying
 
 /// Exact counts of series, labels and values: Prometheus' `status/tsdb` and Mimir's `cardinality/…`.
 extension QueryAPI {
-    /// The maximum number of entries of a list; ``QueryingSettings`` limits how much is counted.
+    /// The maximum number of entries in a list of the response.
+    ///
+    /// ``QueryingSettings`` has separate limits on how much data is counted.
     static let maximumListed = 1_000_000
     /// The length of the counted range if `start` is missing, in milliseconds: one day.
     static let countedSpan: Int64 = 86_400_000

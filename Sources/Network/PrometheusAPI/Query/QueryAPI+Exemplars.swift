@@ -6,7 +6,7 @@ internal import Querying
 internal import RemoteWrite
 
 extension QueryAPI {
-    /// Exemplars of all series that a selector of the expression matches.
+    /// Responds with the exemplars of all series that match any selector in the expression of the parameter `query`.
     @Sendable func exemplars(
         _ context: APIContext,
         _ parameters: QueryParameterReader

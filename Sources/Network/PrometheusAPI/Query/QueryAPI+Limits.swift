@@ -41,7 +41,9 @@ extension QueryAPI {
         return grouped(number / 1000) + "," + String(repeating: "0", count: 3 - rest.count) + rest
     }
 
-    /// The time range of a request for series or labels; a range longer than `max_query_length` gets a later start.
+    /// Returns the time range of a request for series or labels.
+    ///
+    /// A range that is longer than `max_query_length` is shortened by moving its start forward.
     func range(_ parameters: QueryParameterReader, _ context: APIContext) throws -> TimeRange {
         var range = try parameters.range()
         let tenants = try context.tenants

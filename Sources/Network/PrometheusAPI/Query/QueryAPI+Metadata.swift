@@ -6,9 +6,9 @@ extension QueryAPI {
     /// The length of the range if `start` is missing, in milliseconds: one day.
     private static let metadataRange: Int64 = 86_400_000
 
-    /// The metadata that clients sent: `{"name": [{"type": …, "help": …, "unit": …}]}`.
+    /// Responds with the stored metric metadata: `{"name": [{"type": …, "help": …, "unit": …}]}`.
     ///
-    /// `start` and `end`, which Prometheus does not have, select the blocks that are read.
+    /// The parameters `start` and `end` select the blocks that are read; Prometheus does not have these parameters.
     @Sendable func metadata(
         _ context: APIContext,
         _ parameters: QueryParameterReader

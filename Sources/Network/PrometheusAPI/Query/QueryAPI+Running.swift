@@ -84,7 +84,9 @@ extension QueryAPI {
         ) { try await self.answer($0, $1, handler) }
     }
 
-    /// Returns a predicate that is true for a query if the request names every tenant that the query belongs to.
+    /// Returns a predicate that tells whether a query belongs to the caller.
+    ///
+    /// The predicate takes the tenants of a query, and is true if the request names every tenant that owns the query.
     private static func own(
         _ context: APIContext
     ) throws(TenantError) -> @Sendable (TenantSet) -> Bool {

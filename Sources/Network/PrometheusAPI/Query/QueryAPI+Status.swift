@@ -92,8 +92,9 @@ extension QueryAPI {
         return .success(["yaml": "global:\n  scrape_interval: \(interval)\n"])
     }
 
-    /// Returns all runtime information keys of Prometheus, because some clients need them; Go-specific values are 0
-    /// or empty.
+    /// Responds with the runtime information, in which values that are specific to Go are 0 or empty.
+    ///
+    /// The response has every key that Prometheus sends, because some clients need all of them.
     @Sendable private func runtimeInformation(
         _ context: APIContext,
         _ parameters: QueryParameterReader

@@ -3,7 +3,9 @@ internal import JSONCoding
 
 /// Targets as Prometheus shows them.
 extension QueryAPI {
-    /// Routes that return empty lists, because Prometheus clients ask for targets and some would fail on an error.
+    /// Routes that return empty lists, because Engram scrapes no targets.
+    ///
+    /// The routes exist because Prometheus clients ask for targets, and some clients would fail on an error response.
     var targetRoutes: [Route] {
         [
             empty(

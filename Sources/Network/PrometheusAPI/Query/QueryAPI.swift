@@ -21,7 +21,7 @@ package struct QueryAPI: Sendable {
     /// The directories that hold long responses while clients read them, in order of preference.
     let spoolDirectories: [String]
 
-    /// Whether the server has the configuration API of rules.
+    /// Whether the server offers the API for editing rules.
     package var canEditRules = false
     /// The template for the name of a service in traces; see the key `ui.traceService`.
     package var traceService = "{app}.{namespace}"
