@@ -4,7 +4,7 @@ public import MetricsModel
 public struct TenantSet: Sendable, Equatable {
     /// Sorted, without duplicates, never empty.
     public let tenants: [TenantID]
-    /// Only series that match all of these are read; empty if the query may read all.
+    /// The matchers that a series must satisfy to be read; empty if the query may read all series.
     public let visible: [LabelMatcher]
     /// For the query of a rule with `source_tenants`, the tenant that owns the rule; nil for any other query.
     package internal(set) var ruleTenant: TenantID?

@@ -33,8 +33,8 @@ package struct PeriodicJob {
         until isDone: @autoclosure @escaping () -> Bool = false,
         _ round: @escaping () async -> Void
     ) async {
-        // This is safe because only one child task calls the closures, and the caller is suspended until that task has
-        // ended.
+        // `nonisolated(unsafe)` is safe here, because only one child task calls the closures, and the caller is
+        // suspended until that task has ended.
         nonisolated(unsafe) let rounds = {
             if !startsAtOnce { try await pause() }
             while true {

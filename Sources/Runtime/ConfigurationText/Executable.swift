@@ -1,6 +1,6 @@
 /// The executables that read this configuration.
 package enum Executable: String, Sendable, CaseIterable, Comparable {
-    /// Every role in one process on an embedded store.
+    /// The executable that runs every role in one process, with an embedded store.
     case engram
     /// The distributor of a cluster, which receives writes.
     case distributor = "engram-distributor"

@@ -23,8 +23,11 @@ package struct PropertyText<Settings>: Sendable {
         text = { type.format($0[keyPath: path]) }
     }
 
-    /// Wraps the parser and formatter of a property in the nested settings at `path`, so that they work on the
-    /// enclosing settings.
+    /// Adapts a property of nested settings so that it can be parsed and formatted through the enclosing settings.
+    ///
+    /// - Parameters:
+    ///   - path: The key path from the enclosing settings to the nested settings.
+    ///   - property: The property of the nested settings.
     package init<Part>(
         _ path: any WritableKeyPath<Settings, Part> & Sendable,
         _ property: PropertyText<Part>

@@ -4,9 +4,10 @@ package import YAMLCoding
 
 /// Reads the files of a configuration.
 package enum YAMLFile {
-    /// The bytes of a file.
+    /// Returns the bytes of a file.
     ///
-    /// - Throws: ``ConfigurationError/fileUnreadable(path:reason:)``, also if it has more than `maxSize` bytes.
+    /// - Throws: ``ConfigurationError/fileUnreadable(path:reason:)`` if the file cannot be read or has more than
+    ///   `maxSize` bytes.
     package static func read(_ path: String, maxSize: Int) throws(ConfigurationError) -> [UInt8] {
         let descriptor = open(path, O_RDONLY | O_CLOEXEC)
         guard descriptor >= 0 else {

@@ -63,7 +63,8 @@ final class QueryRegister: Sendable {
 
     /// The maximum number of finished requests that are remembered.
     private static let capacity = 2000
-    /// The maximum size in bytes of a request's text and origin; larger requests are not remembered.
+    /// The size limit in bytes for the text and origin of a finished request together; a larger request is not
+    /// remembered.
     private static let maximumTextSize = 4096
 
     private let state = Mutex(State())
@@ -108,9 +109,9 @@ final class QueryRegister: Sendable {
             .map { $0.value.query.snapshot(id: $0.key) }
     }
 
-    /// Cancels a request if `isAllowed` accepts its tenants.
+    /// Cancels the request with this ID if `isAllowed` returns true for the request's tenants.
     ///
-    /// - Returns: Whether there was such a request.
+    /// - Returns: Whether a request was cancelled.
     func cancel(_ id: Int, if isAllowed: (TenantSet) -> Bool) -> Bool {
         guard let entry = state.withLock({ $0.active[id] }), isAllowed(entry.query.subject.tenants)
         else { return false }

@@ -21,10 +21,11 @@ public struct QuerySubject: Sendable {
     /// Whether the request comes from a rule instead of a client.
     var isForRule: Bool
 
-    /// The request kind as ``QueryRejection`` rules see it; nil if those rules do not apply to this request.
+    /// The kind of request, as the ``QueryRejection`` rules classify it; nil if those rules do not apply to this
+    /// request.
     let ruleKind: QueryRule.Kind?
 
-    /// Whether the request has a query, and not only selectors.
+    /// Whether the request has a PromQL expression to evaluate, as opposed to selectors only.
     var hasQuery: Bool { [.instant, .range, .part].contains(measured) }
 
     /// Whether the request needs a PromQL expression but its text is blank.

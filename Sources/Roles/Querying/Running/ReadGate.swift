@@ -11,7 +11,7 @@ package struct ReadAnswer<Value: Sendable>: Sendable {
     package var value: Value
     /// Warnings about lost samples, ingesters that did not answer, and an unavailable store.
     package var warnings: [String]
-    /// Keeps the memory of the read charged while the response is written.
+    /// The memory account of the read, which is held so that the memory stays charged while the response is written.
     var memory: MemoryAccount?
 
     func map<Other>(_ change: (Value) -> Other) -> ReadAnswer<Other> {
@@ -39,7 +39,7 @@ final class ReadGate: Sendable {
     private let scheduler: Scheduler
     private let deadlines: DeadlineWatch
 
-    /// How long work on a response may continue even if memory is short.
+    /// How long work in `compute` may run before a memory shortage can abort it.
     private static let shortWork = Duration.milliseconds(10)
     /// The maximum number of attempts for a request that is aborted because memory is short.
     ///
@@ -90,10 +90,11 @@ final class ReadGate: Sendable {
         )
     }
 
-    /// Runs a request under the concurrency limit, ends it at its deadline, and counts it.
+    /// Runs a request under the concurrency limit, ends it at its deadline, and records it in the querier's metrics.
     ///
-    /// The memory of a request is not known beforehand. So if the requests of a tenant do not fit in memory together,
-    /// such as the panels of a dashboard, the aborted requests are retried one at a time.
+    /// The memory that a request needs is not known beforehand. Concurrent requests of a tenant, such as the panels of
+    /// a dashboard, may turn out not to fit in memory together. Some of them are then aborted, and are retried one at a
+    /// time.
     ///
     /// - Parameters:
     ///   - timeout: The time limit in milliseconds; it can only shorten the time limit of the settings.
@@ -152,15 +153,15 @@ final class ReadGate: Sendable {
         in ranges: [TimeRange],
         isWithoutStore: Bool = false
     ) async -> [String] {
-        // Warn if the catalog has not been compared with the bucket yet. This applies to any time range: the bucket
-        // holds only old samples, but it also holds the deletion requests for recent days.
+        // Warn if the catalog has not been compared with the bucket yet, whatever the time range. Although the bucket
+        // holds only old samples, it also holds deletion requests, which can affect recent samples.
         let doubt = settings.bucketAge == nil ? nil : await settings.bucketDoubt()
         let losses = await settings.losses?
             .warnings(for: tenants.tenants, in: ranges, isWithoutStore: isWithoutStore)
         return [doubt].compactMap(\.self) + (losses ?? [])
     }
 
-    /// Runs work in the time slices of a tenant, for work that reads no series; see ``Querier/compute(for:_:)``.
+    /// Runs work that reads no series in the time slices of a tenant; see ``Querier/compute(for:_:)``.
     func compute<Value: Sendable>(
         for tenant: TenantID,
         isForRule: Bool,
@@ -219,7 +220,7 @@ final class ReadGate: Sendable {
     ) async throws -> ReadAnswer<Value> {
         let handle = TaskHandle<ReadAnswer<Value>>()
         let read = makeRead(subject, attempt.deadline, partial) { handle.cancel() }
-        // A request with a query is checked later, after the query has been parsed.
+        // For a PromQL query, the rejection rules are applied later, after the expression has been parsed.
         if !subject.hasQuery {
             try read.applyRejections(reading: TimeRange(start: subject.start, end: subject.end))
         }

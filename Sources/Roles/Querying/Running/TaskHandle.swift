@@ -1,6 +1,6 @@
 internal import Synchronization
 
-/// Cancels a task that may not have been created yet.
+/// A handle for cancelling a task, even before the task has been created.
 final class TaskHandle<Value: Sendable>: Sendable {
     private let state = Mutex<(task: Task<Value, any Error>?, isCancelled: Bool)>((nil, false))
 

@@ -12,7 +12,7 @@ internal import Synchronization
 final class TenantRead: Sendable {
     let subject: QuerySubject
     let deadline: QueryDeadline
-    /// Counts the time that the request computes.
+    /// The request's entry in the scheduler, which also counts its compute time.
     let scheduled: ScheduledQuery
     let memory: MemoryAccount
     /// The trace so far; nil unless the client requested one.
@@ -51,14 +51,15 @@ final class TenantRead: Sendable {
 
     // MARK: Reading
 
-    /// What the request may read of a selector, for each tenant that matches it.
+    /// Returns one selection for each tenant that the matchers select, limited to the series that the request may read.
     func selections(_ matchers: [LabelMatcher], in range: TimeRange) -> [TenantSelection] {
         note([range])
         return selections(matchers, in: range, fetcher)
     }
 
-    /// The selections for an auxiliary lookup outside the answer's time range, which causes no warnings about lost
-    /// data.
+    /// Returns selections like ``selections(_:in:)``, but data that was lost in `range` causes no warning.
+    ///
+    /// Use it for an auxiliary lookup outside the time range of the answer.
     func selectionsWithoutLossWarnings(
         _ matchers: [LabelMatcher],
         in range: TimeRange
@@ -78,9 +79,9 @@ final class TenantRead: Sendable {
         .init(notes: fetcher.notes, partial: fetcher.partial)
     }
 
-    /// Reads blocks as they are stored, for requests about their size.
+    /// Returns a reader of the blocks as they are stored, for requests about the size of blocks.
     ///
-    /// - Throws: ``QueryError/badData(_:)`` if a token hides some series.
+    /// - Throws: ``QueryError/badData(_:)`` if the request's access token hides some series.
     func blockReader() throws -> BlockReader {
         guard tenants.visible.isEmpty else {
             throw QueryError.badData("the size of blocks cannot be told for a part of the series")
@@ -94,8 +95,8 @@ final class TenantRead: Sendable {
         _ fetcher: Fetcher
     ) -> [TenantSelection] {
         let (names, own) = tenants.pruned(matchers)
-        // A matcher that is interrupted gives a wrong answer. That is safe, because `ReadGate` discards the result of a
-        // cancelled or expired request.
+        // The matchers are interrupted when the request is cancelled or times out, and then give wrong answers. That is
+        // safe, because `ReadGate` discards the result of such a request.
         let matchers = own.map { [deadline] in $0.interruptible { deadline.wasToldToEnd } }
         return names.map { tenant in
             TenantSelection(
@@ -192,7 +193,8 @@ final class TenantRead: Sendable {
         }
     }
 
-    /// - Throws: ``QueryError/limit(_:)`` if a tenant may not read so much at once.
+    /// - Throws: ``QueryError/limit(_:)`` if the number of series or samples exceeds a per-query limit of one of the
+    ///   tenants.
     func checkSize(
         seriesCount: Int,
         sampleCount: Int

@@ -59,7 +59,7 @@ struct TenantSelection: Sendable {
             .samples(request, oldest: oldest, memory: memory, rename: rename, check: check)
     }
 
-    /// Counts the series grouped by `labels`; nil if their samples have to be read for that.
+    /// Counts the series grouped by `labels`; returns nil if they cannot be counted without reading their samples.
     func groupCounts(
         by labels: [String],
         fewestInBlocks fewest: Int,
@@ -71,7 +71,7 @@ struct TenantSelection: Sendable {
             .groupCounts(request, by: labels, fewestInBlocks: fewest, memory: memory, check: check)
     }
 
-    /// Begins to read all samples, a part of about `size` bytes at a time.
+    /// Starts a pass that reads all samples in parts of about `size` bytes each.
     func pass(size: Int, newSorter: () -> SeriesSorter) async throws -> SeriesPass {
         try await fetcher.pass(
             request,
@@ -112,7 +112,7 @@ struct TenantSelection: Sendable {
         try await fetcher.countedSeries(request, memory: fetcher.lists, check: check, body)
     }
 
-    /// Metadata has no labels, so the matchers have no effect on it.
+    /// Returns the metadata of one metric or of all metrics, ignoring the matchers because metadata has no labels.
     func metadata(of metric: String?) async throws -> [ByteString: [MetricMetadata]] {
         try await fetcher.metadata(
             MetadataRequest(tenant: tenant, metric: metric),
@@ -150,8 +150,8 @@ struct TenantSelection: Sendable {
     /// selectors.
     func forEachPageOfDeletions(_ body: ([SeriesDeletion]) async throws -> Void) async throws {
         try await fetcher.forEachPageOfRecoveredDeletions(request, body)
-        // Call `deletions(_:)` first, because its result is cached. If that result has no processed deletion, it is the
-        // complete list.
+        // Try `deletions(_:)` first, because its result is cached. That result may omit processed deletions, but it
+        // contains at least one if any overlaps the range. So a result without processed deletions is complete.
         let latest = try await fetcher.deletions(request)
         guard latest.contains(where: { $0.phase == .done }) else { return try await body(latest) }
         // Include deletion requests from before the last recovery, even if their count of removed samples is 0. A
@@ -185,7 +185,7 @@ struct TenantSelection: Sendable {
         }
     }
 
-    /// Whether ingesters have samples, including deleted ones.
+    /// Whether the ingesters hold any samples of this selection, even deleted ones.
     func hasRecentSamples() async throws -> Bool {
         try await fetcher.askIngesters(of: tenant) { [request] in try await $0.labelNames(request) }
             .contains { !$0.isEmpty }

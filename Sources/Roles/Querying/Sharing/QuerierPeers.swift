@@ -23,7 +23,7 @@ package final class QuerierPeers: Sendable {
     private struct State {
         var name = ""
         var peers: [Peer] = []
-        /// The time until which each failed querier is avoided, as time since the start.
+        /// For each querier that has failed, the value of `elapsed` until which it is avoided.
         ///
         /// Avoidance is tracked per tenant, since a part can fail or be slow merely because its tenant asks for too
         /// much.
@@ -57,10 +57,10 @@ package final class QuerierPeers: Sendable {
 
     var isEmpty: Bool { state.withLock { $0.peers.isEmpty } }
 
-    /// The queriers that share a query of the tenant, with nil standing for this querier.
+    /// The queriers that work together on a query of the tenant; the nil element stands for this querier.
     ///
-    /// Every querier sorts this list in the same way. So the same days and shards go to the same querier, and hit its
-    /// caches.
+    /// Every querier sorts this list by name. A given day or shard therefore goes to the same querier each time, and
+    /// benefits from that querier's caches.
     func team(for tenant: TenantID) -> [Peer?] {
         let now = elapsed()
         let (name, peers) = state.withLock { state in

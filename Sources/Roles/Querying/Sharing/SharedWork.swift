@@ -4,7 +4,7 @@ internal import PromQL
 internal import Scheduling
 internal import Synchronization
 
-/// Distributes the parts of one query among queriers, and computes locally the parts that they do not deliver in time.
+/// Distributes the parts of one query among queriers, and computes a part locally if its querier fails or is late.
 final class SharedWork: Sendable {
     typealias Peer = QuerierPeers.Peer
 

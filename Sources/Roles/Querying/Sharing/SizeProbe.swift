@@ -11,7 +11,7 @@ final class SizeProbe: Sendable {
     /// - Parameter limit: The size above which a query is large, in samples.
     init(limit: Int) { self.limit = limit }
 
-    /// The size of some series, in the unit of the limit.
+    /// Returns the size of a fetch with this many series and samples, counted in samples like the limit.
     static func size(series: Int, samples: Int) -> Int { series * seriesWeight + samples }
 
     /// Runs a fetch that reports its size to this probe; returns nil if the probe has aborted the fetch.
@@ -27,10 +27,11 @@ final class SizeProbe: Sendable {
 
     /// Aborts the fetch early if its size so far, multiplied by `factor`, exceeds the limit.
     ///
-    /// Aborting early saves work, because everything that was received before an abort is fetched again.
+    /// An aborted fetch is repeated later from the start, so an early abort wastes less work.
     func expect(growthBy factor: Double) throws(ReadAbort) {
         let size = size.load(ordering: .relaxed)
-        // Extrapolate only after an eighth of the limit, because the first series are not representative.
+        // Extrapolate only once the size exceeds an eighth of the limit, because the first series are not
+        // representative.
         if size > limit / 8, Double(size) * factor > Double(limit) { throw .tooLarge }
     }
 

@@ -102,8 +102,9 @@ struct EvaluationStage: Sendable {
         )
     }
 
-    /// The maximum number of samples that are evaluated on the thread that fetched them, which takes about
-    /// half a millisecond.
+    /// The maximum number of samples that are evaluated on the thread that fetched them.
+    ///
+    /// Evaluating this many samples takes about half a millisecond.
     private static let smallSize = 16_384
 
     /// Whether the query is certain to evaluate quickly.

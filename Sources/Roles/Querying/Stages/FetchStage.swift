@@ -59,8 +59,8 @@ struct FetchStage: Sendable {
     /// another querier may compute the same part at the same time, and the part must count only once.
     func compute(_ query: PlannedQuery, _ shards: SeriesShards?) async throws -> PartResult {
         var query = query
-        // A large query gains nothing from the catalog cache, and needs a current catalog because its result may be
-        // cached.
+        // Bypass the catalog cache. A large query gains nothing from it, and a result that may enter the results cache
+        // must be based on the current catalog.
         query.usesCatalogCache = false
         let scope = shards.map {
             FetchScope.shards($0, of: ShardedAggregations(query.plan).selectors)
@@ -238,7 +238,7 @@ struct FetchStage: Sendable {
         }
     }
 
-    /// Fetches series, and joins those that differ only in their sender.
+    /// Fetches series, and joins the series that differ only in their `__sender__` label.
     private func samples(
         of selections: [TenantSelection],
         _ matchers: [LabelMatcher],

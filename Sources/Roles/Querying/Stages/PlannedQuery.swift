@@ -31,7 +31,7 @@ struct PlannedQuery: Sendable {
         return part.restarted()
     }
 
-    /// The same part, with its time counted from now.
+    /// Returns a copy with `start` set to the current time.
     func restarted() -> PlannedQuery {
         var query = self
         query.start = .now
@@ -42,6 +42,7 @@ struct PlannedQuery: Sendable {
 extension QueryPlan {
     /// Whether the plan selects a ``TrafficMetric``.
     ///
-    /// Such a metric is computed from other series and other time ranges than its selector specifies.
+    /// Such a metric is not stored but computed from other series, which may be read over a different time range than
+    /// the selector specifies.
     var countsTraffic: Bool { selectors.contains { TrafficMetric($0.matchers) != nil } }
 }

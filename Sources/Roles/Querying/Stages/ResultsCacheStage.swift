@@ -51,14 +51,15 @@ struct ResultsCacheStage: Sendable {
                 cachedCount += Int((steps.upperBound - steps.lowerBound) / request.step) + 1
                 number += 1
             } else {
-                // Evaluate at most two uncached ranges, one at the start of the query and one at its end, because each
-                // evaluation may read a whole day's blocks.
+                // Evaluate at most two ranges of steps, because each evaluation may read a whole day's blocks. One
+                // range covers the pieces before the first cached piece. The other runs from the next uncached piece to
+                // the last uncached piece, and includes any cached pieces in between.
                 let isStart = number == 0
                 let next = isStart ? known.firstIndex { $0 != nil } ?? pieces.count : missingEnd
                 let steps = pieces[number].steps.lowerBound...pieces[next - 1].steps.upperBound
                 var uncached = try query.part(steps)
-                // Bypass the catalog cache if the result will be cached, because the result must not be based on a
-                // catalog that is older than the sample version in its key.
+                // Bypass the catalog cache if the result will enter the results cache. The result's cache key contains
+                // a sample version, and the result must not be based on a catalog that is older than that version.
                 uncached.usesCatalogCache = newKeys[number..<next].allSatisfy { $0 == nil }
                 let result = try await split.run(uncached)
                 if limitChanges.count == changeCount {
@@ -82,7 +83,8 @@ struct ResultsCacheStage: Sendable {
         _ pieces: ArraySlice<StepPieces.Piece>,
         _ keys: ArraySlice<ResultsCache.Key?>
     ) throws {
-        // Interrupted matchers select nothing, so the result of a cancelled read must not be cached.
+        // Throw if the read was cancelled. Cancellation interrupts the matchers, which then select nothing, so the
+        // result may be wrong and must not be cached.
         try query.read.check()
         // A result with warnings is not cached, because it may have been computed while the store was unavailable.
         guard result.warnings.isEmpty, !query.read.lacksIngester,

@@ -29,10 +29,10 @@ struct ShardStage: Sendable {
         return ShardedAggregations(query.plan).selectors
     }
 
-    /// Evaluates the query in shards, or returns nil if this querier has to run it undivided.
+    /// Evaluates the query in shards, or returns nil if this querier has to run the query undivided.
     ///
-    /// It also returns nil after an evaluation or memory error. The query then runs undivided, and fails only if the
-    /// error occurs again.
+    /// The result is nil if no other querier can take parts, and after an evaluation or memory error. Such an error
+    /// reaches the client only if it occurs again in the undivided query.
     private func splitBySeries(
         _ query: PlannedQuery,
         _ selectors: Set<Int>

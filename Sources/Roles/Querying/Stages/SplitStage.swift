@@ -17,8 +17,8 @@ struct SplitStage: Sendable {
     private var concurrentPieces: Int { min(cores, 4) }
     /// The limits for combining small pieces into one evaluation: a number of days, and a number of bytes in memory.
     ///
-    /// Combining pieces saves round trips, and fewer blocks are read twice. A query that covers fewer than `days` days
-    /// skips the size estimate.
+    /// Combining pieces saves round trips, and fewer blocks are read twice. If a query covers fewer than `days` days,
+    /// its pieces are not combined, which saves estimating their size.
     private static let together = (days: 16, size: 256 << 20)
     /// Size estimates in bytes: for one series of a block without its samples, and (generously) for one sample.
     private static let (seriesSize, sampleSize) = (512, 8)
@@ -38,9 +38,9 @@ struct SplitStage: Sendable {
             }
         } else {
             let fitting = try await fittingCount(of: pieces, length: length)
-            // Do not combine pieces if either of these limits is set. The limits are checked after each evaluation's
-            // fetch, and the series limit applies to each fetch separately. Combined pieces could exceed the series
-            // limit even if each single piece stays below it.
+            // Do not combine pieces if either of these limits is set. Both limits are checked only after each fetch,
+            // and the series limit applies to each fetch separately. Combined pieces are fetched together, so they
+            // could exceed the series limit even if each single piece stays below it.
             let limits = [\TenantLimits.maxFetchedSeriesPerQuery, \.maxSamplesPerQuery]
             let isLimited = limits.contains {
                 query.request.tenants.smallest($0, in: settings.limits) != nil
@@ -70,14 +70,15 @@ struct SplitStage: Sendable {
             let steps = StepPieces.days(start: start, end: end, step: step, length: length)
         else { return nil }
         let pieces = try steps.pieces.map { try query.part($0.steps) }
-        // With the `@` modifier, a piece may have to read samples from its own steps all the way to the modifier's
-        // fixed time. Do not split a query if a piece would read that much.
+        // With the `@` modifier, a piece may have to read all samples between its own steps and the modifier's fixed
+        // time. That shows as a large `reach`. Do not split the query if the reach of any piece exceeds `longest`.
         let longest = max(StepPieces.usualReach, 2 * reach)
         return pieces.allSatisfy { $0.reach <= longest } ? (pieces, length) : nil
     }
 
-    /// Prepares to share the pieces with other queriers; nil if the pieces are small, or so few that sharding by series
-    /// is better.
+    /// Prepares to share the pieces with other queriers.
+    ///
+    /// - Returns: nil if the pieces cannot be shared, are small, or are so few that sharding by series is better.
     private func sharedWork(for pieces: [PlannedQuery]) async throws -> SharedWork? {
         // Do not share the query if its tenants were selected by a pattern that matches only one tenant. The result
         // needs the tenant label, but another querier would see a single tenant and would not add that label.
@@ -104,7 +105,8 @@ struct SplitStage: Sendable {
         _ work: SharedWork
     ) async throws -> QueryResult {
         try piece.read.check()
-        // The querier is chosen by the piece's date, so that a piece hits the same cache each time.
+        // Choose the querier by the piece's date, so that the same piece goes to the same querier each time and
+        // benefits from that querier's caches.
         let date = Int(((piece.request.end - 1) / (length * StepPieces.day)).magnitude)
         let part = try await work.compute(piece, nil, on: work.team[date % work.team.count])
         try shards.fetch.count(part.fetched, of: piece)
@@ -200,7 +202,7 @@ struct SplitStage: Sendable {
 }
 
 extension PlannedQuery {
-    /// The largest amount by which the time range that a selector reads exceeds the query's own range, in milliseconds.
+    /// How much longer the longest time range of a selector is than the query's own time range, in milliseconds.
     fileprivate var reach: Int64 {
         let longest = plan.selectors.map { $0.range.end &- $0.range.start }
             .map { $0 < 0 ? .max : $0 }.max()

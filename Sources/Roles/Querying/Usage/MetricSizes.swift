@@ -9,7 +9,7 @@ internal import MetricsModel
 /// first and last pages, it is enough to read the label pages in which a metric begins or ends. No page with samples
 /// has to be read.
 struct MetricSizes {
-    /// The label pages in which a metric begins or ends, in the order of the block.
+    /// The label pages in which a metric begins or ends, in the order in which the block stores them.
     let neededPages: [NeededPage]
     private let block: LocatedBlock
     /// The label pages of each metric.
@@ -54,7 +54,9 @@ struct MetricSizes {
         return Self.rounded(sizes, toSum: block.record.size)
     }
 
-    /// For each metric, the pages with the samples of its series in `series`, which must be in the order of the block.
+    /// Returns, for each metric, the pages that hold the samples of the metric's series.
+    ///
+    /// - Parameter series: The series to consider, sorted by their row in the block.
     private func samplePages(of series: [BlockSeries]) throws(BlockFormatError) -> [[NeededPage]] {
         var pages: [[NeededPage]] = []
         var rest = series[...]
@@ -84,8 +86,9 @@ struct MetricSizes {
             guard let first = own.first, let last = own.last else { continue }
             let inner = Double(max(0, last.lowerBound - first.upperBound))
             sizes[metric] += inner
-            // Split the metric's weight among its pages, counted in half pages. On average, the metric fills half of
-            // its first page and half of its last page. Each page in between counts as two halves.
+            // Estimate how much of the metric's weight falls on its first page and on its last page. On average, the
+            // metric fills half of each, and it fills every page in between. `halves` is the metric's total size in
+            // half pages, so the first and the last page each get `1 / halves` of the weight.
             let halves = 2 + 4 * inner / Double(max(1, first.count + last.count))
             claims += [first, last].map { (metric, $0, weights[metric] / halves) }
         }

@@ -28,7 +28,7 @@ package struct StorageReader: Sendable {
     /// The maximum number of blocks whose directories and label pages are read together.
     private static let blocksPerStep = 32
 
-    /// The bytes of each metric.
+    /// Returns the storage that the tenants use in the range, for each tenant and for each metric.
     ///
     /// - Throws: ``QueryError``.
     package func usage(of tenants: TenantSet, in range: TimeRange) async throws -> MetricUsage {
@@ -61,7 +61,9 @@ package struct StorageReader: Sendable {
         }.value
     }
 
-    /// The storage usage of the tenants that have blocks, sorted by name, from the catalog alone.
+    /// Returns the storage use of each tenant that has blocks, sorted by tenant name.
+    ///
+    /// It reads only the catalog, and no blocks.
     ///
     /// - Throws: ``QueryError``.
     package func usage(

@@ -14,7 +14,7 @@ package struct Alert: Sendable, Equatable, Codable {
     /// The labels that identify the alert within its rule, including `alertname`.
     package var labels: Labels
     package var annotations: TextMap
-    /// The value of the element; 0 for a histogram.
+    /// The value of the alert's element in the rule's result; 0 for a histogram.
     package var value: Double
     package var state: State
     /// The time since which the rule's condition has been true.
@@ -48,7 +48,7 @@ package struct Alert: Sendable, Equatable, Codable {
     }
 }
 
-/// An element of the result with expanded labels and annotations.
+/// An element of a rule's result, after the templates of the rule's labels and annotations have been expanded for it.
 struct AlertDraft {
     var labels: Labels
     var annotations: TextMap

@@ -31,8 +31,8 @@ package struct AlertList: Sendable, Equatable, Codable {
     ///   - room: The size limit for the texts of all alerts, including resolved ones.
     ///   - time: The evaluation time.
     ///   - earlier: The activation times of alerts that were already active in another group or in a Prometheus server.
-    /// - Throws: If two elements have the same labels, or if there are too many or too large alerts. Nothing has
-    ///   changed then.
+    /// - Throws: If two elements have the same labels, or if the alerts are too many or too large. The list is then
+    ///   unchanged.
     mutating func update(
         with drafts: [AlertDraft],
         of rule: Rule,
@@ -131,7 +131,8 @@ package struct AlertList: Sendable, Equatable, Codable {
     /// - Parameters:
     ///   - delay: How long to wait before an alert is sent again, in milliseconds.
     ///   - isCatchUp: Whether a later evaluation is already due. In that case only the alerts that have just been
-    ///     resolved are sent. They cannot wait, because the next evaluation may replace them.
+    ///     resolved are sent. These cannot wait, because the next evaluation may replace them with new alerts that have
+    ///     the same labels.
     mutating func takeDue(at time: Int64, resendDelay delay: Int64, isCatchUp: Bool) -> [Alert] {
         var due: [Alert] = []
         for (index, alert) in alerts.enumerated()

@@ -12,7 +12,7 @@ package enum AlertText {
     /// Formats a value in exponent notation with the fewest digits: `3.5e+01`, `NaN`.
     package static func value(_ value: Double) -> String {
         guard value.isFinite else { return FloatText.general(value) }
-        // The description has the fewest digits that read back as the same value.
+        // Count the significant digits of `description`, which has the fewest digits that parse back to the same value.
         var digits = value.magnitude.description.prefix { $0 != "e" }.filter { $0 != "." }
         while digits.hasPrefix("0") { digits.removeFirst() }
         while digits.hasSuffix("0") { digits.removeLast() }

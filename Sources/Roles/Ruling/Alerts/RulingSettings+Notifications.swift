@@ -1,9 +1,10 @@
 internal import MetricsModel
 
 extension RulingSettings {
-    /// The maximum size in bytes of a rule's expression that is included in an alert's link.
+    /// The size in bytes up to which a rule's expression is included in an alert's link; a longer expression is left
+    /// out.
     ///
-    /// The size is limited because a request repeats the link for each alert.
+    /// The size is limited because a request to a receiver repeats the link for each alert.
     static let maximumLinkedSize = 16 << 10
     /// The name of the label that holds an alert's tenant; used if ``tenantLabel`` is empty.
     package static let standardTenantLabel = "engram_tenant"
@@ -49,8 +50,8 @@ extension RulingSettings {
 extension TextMap {
     /// Sets the label `name` to the tenant's name.
     ///
-    /// If the label already has a different value, that value moves to `exported_NAME`, as in a Prometheus scrape, so
-    /// that different alerts stay different.
+    /// If the label already has a different value, that value moves to `exported_NAME`, as in a Prometheus scrape. Two
+    /// alerts that differ only in this label thus stay distinct.
     fileprivate func naming(_ tenant: TenantID, by name: String) -> TextMap {
         var added = [(name, tenant.name)]
         if let own = self[name], !own.hasSameBytes(as: tenant.name) {

@@ -55,7 +55,7 @@ package struct TextMap: Sendable, Hashable {
         return low < entries.count && entries[low].name == name ? entries[low].text.string : nil
     }
 
-    /// The entries that another map has too, with the same text.
+    /// Returns the entries that are in both maps with the same name and text.
     package func intersection(_ other: TextMap) -> TextMap {
         TextMap(pairs.filter { other[$0].map(ByteString.init(_:)) == ByteString($1) })
     }

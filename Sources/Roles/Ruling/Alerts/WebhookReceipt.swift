@@ -12,7 +12,7 @@ struct WebhookReceipt: Sendable, Equatable, Codable {
         case resolved
     }
 
-    /// One of ``RulingSettings/webhooks``.
+    /// The webhook that this receipt belongs to, which is one of ``RulingSettings/webhooks``.
     var webhook: String
     var status = Status.nothing
     /// When the webhook last accepted the alert, in milliseconds since the Unix epoch.

@@ -5,7 +5,7 @@ internal import ClusterInterface
 /// Alerts stay in the queue while they are sent, and at most one batch is in flight. Times are milliseconds since the
 /// Unix epoch.
 protocol ReceiverQueue: Sendable {
-    /// The kind of receiver, for messages: "a webhook".
+    /// The kind of receiver as it is named in messages, such as "a webhook".
     var receiver: String { get }
     /// The number of alerts that wait for delivery.
     var count: Int { get }
@@ -38,7 +38,7 @@ enum QueueLimits {
     static let capacity = 64 << 20
     /// The capacity in bytes that every queue is guaranteed.
     ///
-    /// It lets a tenant with few alerts send them, no matter how much memory other tenants use.
+    /// A tenant with few alerts can therefore always send its alerts, no matter how much memory other tenants use.
     static let leastCapacity = 64 << 10
     /// How long an alert may stay queued after it has ended, in milliseconds.
     static let maximumAge: Int64 = 86_400_000

@@ -20,7 +20,7 @@ struct TenantQueues: Sendable {
         var lastDrop: (reason: DropReason, time: Int64)?
     }
 
-    /// Requests of a tenant that have failed in a row.
+    /// A run of consecutive failed requests of one tenant.
     private struct Failure {
         let since: Int64
         var cause: String
@@ -40,7 +40,7 @@ struct TenantQueues: Sendable {
     private let empty: any ReceiverQueue
     private let ledger: MemoryLedger
     private var lanes: [TenantID: Lane] = [:]
-    /// The tenants with alerts that wait.
+    /// The tenants that have alerts waiting for delivery.
     private var waiting: Set<TenantID> = []
     /// The tenants with a request in flight, and whether their previous request had failed.
     private var sending: [TenantID: Bool] = [:]
@@ -58,7 +58,7 @@ struct TenantQueues: Sendable {
     /// The earliest time since which some tenant's requests have been failing; nil if none are failing.
     var failingSince: Int64? { waiting.compactMap { lanes[$0]?.failure?.since }.min() }
 
-    /// A copy of the queued alerts, for a receiver that replaces this one.
+    /// A copy of these queues without requests in flight and without backoff, for a receiver that replaces this one.
     var inherited: TenantQueues {
         var copy = self
         (copy.sending, copy.reports) = ([:], [])
@@ -144,7 +144,8 @@ struct TenantQueues: Sendable {
     /// Records a failed request, and schedules its retry.
     ///
     /// - Parameter cause: The error text that the tenant sees.
-    /// - Returns: Whether the failure is the first in a row, or has another cause than the previous one.
+    /// - Returns: Whether this is the first of consecutive failures, or has a different cause than the previous
+    ///   failure.
     mutating func failed(
         _ batch: AlertBatch,
         of tenant: TenantID,

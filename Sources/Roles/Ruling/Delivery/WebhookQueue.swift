@@ -44,7 +44,7 @@ struct WebhookQueue: ReceiverQueue {
     /// The alerts of one rule name.
     private struct Rule {
         var entries: [Key: Entry] = [:]
-        /// The entries that wait, oldest first.
+        /// The keys of the entries that wait for delivery, oldest first.
         var news: ArraySlice<Key> = []
         /// The position in the round-robin order of rules; the lowest is next.
         var turn = 0
@@ -186,9 +186,9 @@ struct WebhookQueue: ReceiverQueue {
         let gone = removeAll { entry in
             let age = now - entry.alert.endsAt
             guard entry.isWaiting else { return age > Self.retention }
-            // Drop a firing alert as soon as its end time has passed. Its rule moves that time forward whenever it
-            // passes the alert to the queue. So if the time has passed, the rule has stopped reporting, and the alert
-            // may no longer be firing.
+            // Drop a firing alert as soon as its end time has passed. A rule moves that time forward whenever it adds
+            // the alert to the queue. So an end time in the past means that the rule has stopped reporting, and the
+            // alert may no longer be firing.
             return age > (entry.alert.isResolved ? QueueLimits.maximumAge : 0)
         }
         for entry in gone where entry.hasNews { report.drop(.expired) }

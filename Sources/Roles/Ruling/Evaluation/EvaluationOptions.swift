@@ -11,17 +11,18 @@ package struct EvaluationOptions: Sendable {
     package var delay: Int64 = 0
     /// Whether an interrupted evaluation for the same time may already have stored the results.
     package var mayBeRepeated = false
-    /// Whether a rule that cannot read or write fails on its own while the other rules continue; if false, the whole
-    /// group is postponed.
+    /// Whether only the affected rule fails if the cluster is unavailable for a read or write.
+    ///
+    /// If true, the other rules continue. If false, the evaluation of the whole group is postponed.
     package var skipsUnavailable = false
     /// The timestamp of the newest sample that clients have sent for the tenant; nil if that is not known.
     package var newestSent: Int64?
     /// Returns whether an outage may have stopped the rule that records the given metric.
     ///
-    /// The closure is set only during an outage and shortly after it.
+    /// The closure is nil except during an outage and shortly after it.
     package var mayLackRecording: (@Sendable (ByteString) -> Bool)?
     package var hasSeveralTenants = false
-    /// The claim that is charged for the alerts and series of the group; nil if they have no limit.
+    /// The memory claim that is charged for the group's alerts and series; nil if their memory is not limited.
     var memory: MemoryClaim?
     /// The namespace of the group.
     ///

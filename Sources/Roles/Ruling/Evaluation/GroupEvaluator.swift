@@ -15,7 +15,7 @@ package struct GroupEvaluator: Sendable {
     let clock: @Sendable () -> Double
     /// The ledger to which a ruler charges the memory of its groups' states.
     package var ledger = MemoryLedger()
-    /// Where a ruler evaluates the groups of a tenant; nil for the default executor.
+    /// Returns the executor on which a ruler evaluates a tenant's groups; nil means the default executor.
     package var executors: @Sendable (TenantID) -> (any TaskExecutor)? = { _ in nil }
 
     package init(
@@ -149,7 +149,8 @@ package struct GroupEvaluator: Sendable {
         )
     }
 
-    /// Drops the resolution of an alert if another rule of the group is firing an alert with the same labels.
+    /// Suppresses the "resolved" notification of an alert if another rule of the group is firing an alert with the same
+    /// labels.
     private func keepFiring(_ state: inout GroupState, _ notifications: inout [AlertNotification]) {
         let firing = Set(
             state.rules.flatMap(\.alerts.alerts).filter { $0.state == .firing }.map(\.labels)

@@ -48,7 +48,8 @@ enum LargeTexts {
         excess(size: labels.key.count + annotations.size + sizeOfEntry * annotations.count)
     }
 
-    /// The excess of each series of a recording rule; only the labels that the rule adds count.
+    /// The excess of one series that a recording rule writes, counting only the metric name and the labels that the
+    /// rule sets.
     static func excess(ofRecording rule: Rule) -> Int {
         let labels = rule.labels.reduce(0) { $0 + size(name: $1.name, text: $1.text) }
         return excess(size: rule.name.utf8.count + labels)

@@ -18,8 +18,8 @@ extension RuleEvaluation {
             options.mayLackRecording != nil && drafts.contains { !active.contains($0.labels) }
         let isChanging = mayBegin || state.alerts.hasFiringAlert(besides: drafts)
         let hold = isChanging ? try await hold(&state) : nil
-        // Evaluate the rule again before its alerts change. It may have read a recorded series just before the
-        // recording rule caught up after an outage.
+        // Evaluate the rule again before changing its alerts. The first query may have read a recorded series while it
+        // still had a gap from an outage, and the recording rule may have filled that gap since.
         if isChanging, hold == nil, let mayLack = options.mayLackRecording,
             rule.selectors.compactMap(\.metric).contains(where: mayLack)
         {

@@ -38,8 +38,9 @@ extension RuleEvaluation {
     /// - Returns: nil if no samples are missing.
     func missingSamples(_ state: inout RuleState) async throws -> MissingSamples? {
         if let missing = try await missingOfSender() {
-            // Keep the search start before the gap. Once the sender is back, this rule may be evaluated before the
-            // recording rules that it reads have caught up, and it must still find the gap then.
+            // Do not advance `gapSearchStart`, so that it stays earlier than the gap in the samples. Once the sender is
+            // back, this rule may be evaluated before the recording rules that it depends on have caught up. This rule
+            // must still find the gap then.
             state.gapSearchStart = gapSearchStart
             return missing
         }
@@ -79,8 +80,8 @@ extension RuleEvaluation {
     private func missingOfSender() async throws -> MissingSamples? {
         guard let newest = options.newestSent,
             (1..<Self.maximumSilence).contains(sampleTime - newest),
-            // Add the time by which the group is behind its schedule. Otherwise, during a catch-up, a selector with a
-            // short range would already be empty before the sender counts as down.
+            // Count the time by which the group is behind its schedule as silence too. Otherwise, during a catch-up, a
+            // selector with a short range would already be empty before the sender counts as down.
             sampleTime + options.delay - newest >= Self.silence,
             try await hadSeries(at: newest)
         else { return nil }

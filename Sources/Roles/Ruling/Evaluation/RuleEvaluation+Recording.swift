@@ -35,7 +35,7 @@ extension RuleEvaluation {
 
     /// Catches up on the evaluation times that the rule has skipped.
     ///
-    /// - Returns: The error that postpones the remaining times; nil if all are done.
+    /// - Returns: The message of the error that interrupted the catch-up; nil if all times were evaluated.
     private func catchUp(
         since start: Int64,
         _ state: inout RuleState

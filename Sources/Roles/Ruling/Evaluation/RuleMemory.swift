@@ -31,7 +31,8 @@ struct RuleMemory: Sendable {
         1024 + 6 * labels.key.count + 4 * annotations.size
     }
 
-    /// The bytes of recorded series, with their copies in the stored state.
+    /// The memory size in bytes of the series that a recording rule has written, including their copies in the stored
+    /// state.
     static func size(ofRecorded series: some Sequence<Labels>) -> Int {
         series.reduce(0) { $0 + 64 + 2 * $1.key.count }
     }

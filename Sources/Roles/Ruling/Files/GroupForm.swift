@@ -2,7 +2,7 @@ internal import MetricsModel
 internal import PromQL
 internal import YAMLCoding
 
-/// The YAML of stored groups.
+/// Converts the YAML of rule groups to and from the form in which groups are stored.
 enum GroupForm {
     private static let groupFields: [ByteString] = [
         "name", "interval", "query_offset", "limit", "source_tenants", "rules", "labels",
@@ -17,8 +17,8 @@ enum GroupForm {
     /// Converts older spellings in a group's YAML to the current form.
     ///
     /// The field `evaluation_delay`, which is Mimir's older name, is renamed to `query_offset`. In addition, earlier
-    /// versions of Engram stored a null field as the text "null" or "~". Such a field is dropped if that text cannot be
-    /// the intended value.
+    /// versions of Engram stored a null field as the text "null" or "~". Such a field is dropped if it cannot really
+    /// have that text as its value, as with a duration.
     static func adapted(_ group: YAMLNode) -> YAMLNode {
         guard var entries = group.mapping?.filter({ !isNullDuration($0) }) else { return group }
         let hasOffset = entries.contains { $0.key == "query_offset" }
@@ -112,8 +112,9 @@ enum GroupForm {
         }
     }
 
-    /// The stored form of a field: a duration in canonical form, or other text unchanged; nil if a zero duration can be
-    /// omitted.
+    /// Returns the stored form of a field: a duration in canonical form, or other text unchanged.
+    ///
+    /// - Returns: nil if the field is a duration of zero and is therefore omitted.
     private static func scalar(_ name: ByteString, _ value: YAMLNode) -> YAMLNode? {
         guard durationFields.contains(name),
             let milliseconds = try? RuleDuration.milliseconds(value.text ?? "")
@@ -131,7 +132,9 @@ enum GroupForm {
         YAMLNode(.mapping((node.mapping ?? []).map { YAMLNode.Entry($0.name, text($0.value)) }))
     }
 
-    /// A quoted scalar, so that a number stays a string, or a block scalar if the text has several lines.
+    /// Returns the node's text as a quoted scalar, or as a block scalar if the text has several lines.
+    ///
+    /// The quotes keep a text that looks like a number from being read as a number.
     static func text(_ node: YAMLNode) -> YAMLNode {
         let text = node.text ?? ""
         return YAMLNode(.scalar(text, text.utf8.contains(UInt8(ascii: "\n")) ? .block : .quoted))

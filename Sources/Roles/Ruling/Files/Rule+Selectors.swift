@@ -14,7 +14,9 @@ extension Rule {
         return plan.selectors.map(\.matchers)
     }
 
-    /// Whether a range query could give other results than the evaluations of the rule, as it does with `@ end()`.
+    /// Whether the rule must be evaluated with instant queries, because a range query could give different results.
+    ///
+    /// That is the case for an expression with `@ end()`, for example.
     package var needsInstantQueries: Bool { parsed?.differsFromInstantQuery ?? true }
 
     /// Whether the expression gives an instant vector or a scalar; a rule with another result type fails at every

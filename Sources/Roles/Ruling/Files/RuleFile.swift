@@ -75,7 +75,7 @@ package struct RuleProblem: Sendable, Equatable, CustomStringConvertible {
         self.reason = reason
     }
 
-    /// `5:11: group "node", rule 1, "InstanceDown": could not parse expression: …`.
+    /// The problem as one line, such as `5:11: group "node", rule 1, "InstanceDown": could not parse expression: …`.
     package var description: String {
         (line > 0 ? "\(line):\(column): " : "") + (place.isEmpty ? "" : place + ": ") + reason
     }

@@ -58,7 +58,10 @@ extension RuleFileReader {
         ]
     }
 
-    /// Finds the groups in a Kubernetes resource; their namespace is `NAMESPACE/NAME`, or the resource's name alone.
+    /// Finds the groups in a Kubernetes resource.
+    ///
+    /// The rule namespace of these groups is `NAMESPACE/NAME` from the resource's metadata, or `NAME` alone if the
+    /// resource has no Kubernetes namespace.
     private mutating func sources(inResource node: YAMLNode, of kind: String) -> [Source] {
         let names = [node["metadata"]?["namespace"], node["metadata"]?["name"]].compactMap {
             $0?.text

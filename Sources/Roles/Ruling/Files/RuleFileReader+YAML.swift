@@ -23,7 +23,7 @@ extension RuleFileReader {
     /// Quotes a name from the file for a message.
     static func quote(_ name: String) -> String { QuotedText.quote(MessageLimits.excerpt(name)) }
 
-    /// The entries of a mapping; reports unknown names.
+    /// Returns the entries of a mapping; if `known` is given, an entry with any other name is reported and skipped.
     mutating func entries(
         of node: YAMLNode,
         _ what: String,
@@ -63,7 +63,7 @@ extension RuleFileReader {
         return entryCount < Self.maximumEntryCount
     }
 
-    /// Labels or annotations.
+    /// Reads a mapping of labels or annotations.
     mutating func fields(_ node: YAMLNode, _ name: String) -> [Rule.Field] {
         entries(of: node, name, nil).map { entry in
             Rule.Field(name: entry.name, text: text(entry.value, entry.name))

@@ -98,7 +98,7 @@ package struct RuleGroupDocument: Sendable {
         document.utf8.contains("\ntarget:".utf8)
     }
 
-    /// Reads what ``yaml(_:hasGroupLabels:)`` writes.
+    /// Parses the output of ``yaml(_:hasGroupLabels:)``, and returns the groups by namespace.
     package static func namespaces(
         _ yaml: String
     ) throws(RuleFileError) -> [ByteString: [RuleGroupDocument]] {

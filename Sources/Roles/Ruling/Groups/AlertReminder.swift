@@ -7,8 +7,9 @@ internal import MetricsModel
 struct AlertReminder: Sendable {
     /// How many milliseconds an evaluation may be late before the reminder resends the group's alerts.
     private static let tolerance: Int64 = 5000
-    /// How many milliseconds the reminder holds back alerts that have already expired in Alertmanager, so that
-    /// evaluations can catch up first.
+    /// How long the reminder holds back alerts that have already expired in Alertmanager, in milliseconds.
+    ///
+    /// The delay lets the group's evaluations catch up first.
     private static let catchUpTime = BacklogWait.patience + 30_000
 
     /// Whether the group was just taken over from another process, which may have left alerts unsent.
@@ -21,7 +22,8 @@ struct AlertReminder: Sendable {
     /// Creates the reminder of a group that another process has evaluated until now.
     init(takingOver state: GroupState, at now: Int64, _ settings: RulingSettings) {
         isTakenOver = true
-        // If the state is old, its alerts may have ended long ago, so hold them back instead of paging again.
+        // If the last evaluation is old, the alerts in the state may have ended long ago. Hold them back, so that
+        // nobody is paged again for them.
         let isOld = now - (state.lastSlot ?? now) > 4 * settings.resendDelay
         if isOld { quietUntil = now + Self.catchUpTime }
     }

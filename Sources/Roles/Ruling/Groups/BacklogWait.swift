@@ -1,7 +1,8 @@
-/// Delays a group's evaluations after an outage or after late samples, until the data that they read has caught up.
+/// Delays a group's evaluations after an outage or after late samples, until the data that the group reads is complete.
 ///
-/// The tenant's senders have to deliver their backlog, and other groups have to catch up on the recording rule
-/// evaluations that they have missed. Otherwise this group would see only the samples from before the outage, or none.
+/// The group waits for two things. The tenant's senders have to deliver their backlog, and other groups have to catch
+/// up on missed evaluations of their recording rules. Without the wait, this group would see only the samples from
+/// before the outage, or none.
 ///
 /// Times are milliseconds since the Unix epoch.
 struct BacklogWait: Sendable {

@@ -11,8 +11,8 @@ package struct DueGroup: Sendable {
     package let times: [Int64]
     /// The number of earlier evaluation times that are too old to catch up on.
     package let missedCount: Int
-    /// Whether the stored state is marked as "evaluation in progress" first, so that a crash can be attributed to the
-    /// group.
+    /// Whether an "evaluation in progress" mark is stored before the evaluation, so that a crash can be attributed to
+    /// the group.
     ///
     /// The mark costs a second write, so it is set in only three cases: for the group's first evaluation in a process,
     /// for its first evaluation after a change, and if its evaluations take long.

@@ -15,7 +15,7 @@ package struct EvaluatedGroup: Sendable {
         self.interval = interval
     }
 
-    /// Removes rules with their states.
+    /// Keeps only the rules for which `isKept` returns true, together with their states.
     ///
     /// - Parameter isKept: Called with the index of each rule.
     package mutating func keepRules(where isKept: (Int) -> Bool) {

@@ -25,9 +25,9 @@ extension GroupQueue {
         return reminders.sorted { $0.group < $1.group }
     }
 
-    /// Resolves the alerts of rules that were removed from their groups more than four resend delays ago.
+    /// Resolves the alerts of rules that were removed from their groups more than four times `resendDelay` ago.
     ///
-    /// That is also the time after which Alertmanager lets an alert expire if it is not sent again.
+    /// After that same time, Alertmanager lets an alert expire if it is not sent again.
     mutating func takeEndsOfDeparted(
         at now: Int64,
         if isHeld: (HeldPartition) -> Bool
@@ -47,9 +47,9 @@ extension GroupQueue {
         return ends.sorted { $0.group < $1.group }
     }
 
-    /// Notifications that resolve the firing alerts of removed rules.
+    /// Returns the notifications that resolve the firing alerts of removed rules.
     ///
-    /// A rule is skipped if the tenant still has it in some group.
+    /// A rule is skipped if it still exists in one of the tenant's groups.
     func ends(of departed: [DepartedRule], _ tenant: TenantID, at now: Int64) -> [AlertNotification]
     {
         let departed = departed.filter { $0.state.alerts.alerts.contains { $0.state == .firing } }

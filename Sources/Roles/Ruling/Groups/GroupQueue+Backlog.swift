@@ -41,8 +41,8 @@ extension GroupQueue {
 
     /// Makes all groups of a tenant wait for the backlog.
     ///
-    /// Even a group that is due only after the samples have arrived may read recorded series that have not caught up
-    /// yet.
+    /// This includes groups that become due only after the late samples have arrived, because they may read the results
+    /// of recording rules that have not caught up yet.
     private mutating func beginWait(of tenant: TenantID) {
         for key in entries.keys where key.tenant == tenant && entries[key]?.backlog == nil {
             entries[key]?.backlog = BacklogWait()

@@ -62,9 +62,8 @@ package struct GroupQueue: Sendable {
     /// - Parameters:
     ///   - storedAt: When groups were written to the store; groups from files have no entry.
     ///   - loading: The tenants whose groups are still being parsed. If a stored state of such a tenant matches no
-    ///     group yet, it is kept for a later call.
-    /// - Returns: The groups that this call has matched with a kept state, and that are quarantined according to that
-    ///   state.
+    ///     group yet, the state is kept in `unmatched` for a later call.
+    /// - Returns: The groups that this call has resumed from a state in `unmatched`, if that state is quarantined.
     @discardableResult
     package mutating func replaceGroups(
         _ groups: [RuleGroupKey: RuleGroup],
@@ -109,7 +108,7 @@ package struct GroupQueue: Sendable {
 
     /// Gives up all partitions that are not in `current`.
     ///
-    /// - Returns: The new partitions, which have to be passed to ``begin(_:with:at:)``.
+    /// - Returns: The partitions in `current` that the queue does not have yet. Pass them to ``begin(_:with:at:)``.
     package mutating func keep(_ current: Set<HeldPartition>) -> Set<HeldPartition> {
         partitions = partitions.filter { current.contains($0.value) }
         entries = entries.filter { partitions[$0.value.partition.number] == $0.value.partition }
@@ -237,7 +236,8 @@ package struct GroupQueue: Sendable {
 
     /// Takes the groups that are due.
     ///
-    /// Tenants with the fewest running evaluations go first, and among their groups those that have waited longest.
+    /// Tenants with the fewest running evaluations go first. Within a tenant, the group that has waited longest goes
+    /// first.
     ///
     /// A group is not returned again until ``end(_:)`` is called.
     ///
@@ -331,8 +331,8 @@ package struct GroupQueue: Sendable {
     /// Records the state after an evaluation.
     package mutating func evaluated(_ due: DueGroup, _ state: GroupState, at now: Int64) {
         guard var entry = entries[due.key], entry.partition == due.partition else { return }
-        // Mark the group as proven only if the evaluation ran with its current version. The definition may have changed
-        // during the evaluation.
+        // `isProven` means that this process has completed an evaluation of the group's current definition. Compare the
+        // versions, because the definition may have changed during the evaluation.
         entry.isProven = state.standing?.version == entry.version && !state.isStopped
         entry.state = state
         entry.isUnsaved = true

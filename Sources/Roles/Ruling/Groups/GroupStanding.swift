@@ -1,4 +1,5 @@
-/// Tracks whether a group is suspended, because it has crashed processes or because its tenant was deleted.
+/// Tracks whether a group is suspended, because its evaluations have crashed the process or because its tenant was
+/// deleted.
 ///
 /// Either suspension lasts until the group's definition changes.
 struct GroupStanding: Sendable, Equatable, Codable {
@@ -28,7 +29,7 @@ extension GroupState {
 
     var deathCount: Int { standing?.deathCount ?? 0 }
 
-    /// Whether the group is not evaluated until it changes.
+    /// Whether the group is suspended, which means that it is not evaluated until its definition changes.
     var isStopped: Bool { isQuarantined || standing?.isTenantDeleted == true }
 
     /// Whether this state may replace a stored state.
@@ -38,7 +39,8 @@ extension GroupState {
         !stored.isStopped && lastSlot ?? .min > stored.lastSlot ?? .min
     }
 
-    /// Marks the state as being evaluated before it is stored, so that the next process can detect a crash.
+    /// Marks the state with "evaluation in progress", so that the next process can detect a crash from the stored
+    /// state.
     ///
     /// - Parameter process: An ID that is unique to each run of a process.
     package mutating func beginEvaluation(by process: String) { standing?.evaluator = process }
@@ -62,7 +64,9 @@ extension GroupState {
         )
     }
 
-    /// Forgets all alerts and series, so that nothing is written any more, not even staleness markers.
+    /// Suspends the group because its tenant was deleted.
+    ///
+    /// All alerts and series are forgotten, so that nothing more is written for the tenant, not even staleness markers.
     package mutating func stopForDeletedTenant(_ group: RuleGroup) {
         (rules, abandoned, departed) = (group.rules.map(RuleState.init), [], [])
         standing?.evaluator = nil
@@ -82,8 +86,8 @@ extension GroupState {
     ///   catching up on the evaluations that it has missed.
     mutating func take(_ version: GroupVersion, at now: Int64, latestSlot: Int64) {
         guard let old = standing else {
-            // Do not set `since` earlier than now. A group is suspended if its tenant was deleted after `since`, and a
-            // deletion from before the group was first seen must not suspend the group.
+            // Do not set `since` earlier than now. A group is suspended if its tenant was deleted after `since`. With
+            // an earlier value, a tenant deletion from before the group was first seen could suspend the group.
             standing = GroupStanding(version: version, since: max(now, version.storedAt ?? now))
             return
         }

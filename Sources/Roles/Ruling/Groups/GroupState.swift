@@ -17,7 +17,7 @@ package struct GroupState: Sendable, Equatable, Codable {
     /// The wall-clock time when the last evaluation began.
     package internal(set) var evaluatedAt: Int64?
     package internal(set) var evaluationSeconds = 0.0
-    /// The number of evaluations that were late by an interval or more since the group was created.
+    /// How many evaluations since the group's creation were late by an interval or more.
     package internal(set) var catchUpCount = 0
     /// The number of missed evaluations that were too old to catch up on.
     package internal(set) var missedCount = 0
@@ -30,7 +30,9 @@ package struct GroupState: Sendable, Equatable, Codable {
     /// They are kept for a few minutes, so that if a rule has moved to another group, that group can take over the
     /// alerts.
     var departed: [DepartedRule] = []
-    /// Whether the group may be evaluated; nil until it is in a ``GroupQueue``, and in states from earlier releases.
+    /// The group's version and whether the group is suspended.
+    ///
+    /// It is nil until the group is in a ``GroupQueue``, and in states that earlier releases have stored.
     var standing: GroupStanding?
     /// The timestamp of the tenant's newest sample, and how much it lags; nil until a client has sent a sample.
     var arrival: SampleArrival?

@@ -8,7 +8,8 @@ struct LagHistory: Sendable {
     /// How many gaps between samples are remembered.
     private static let length = 32
 
-    /// For each past gap between two arrivals of samples, the largest lag that was observed in it; oldest first.
+    /// The largest lag that was observed during each past gap between two arrivals of samples; the oldest gap comes
+    /// first.
     private var peaks: [Int64] = []
     private var current: (newest: Int64, peak: Int64, isLate: Bool)?
 
@@ -23,7 +24,7 @@ struct LagHistory: Sendable {
             current = nil
         }
         // The usual lag is the highest lag that was reached in at least three eighths of the gaps, and in at least
-        // three gaps. So a few outages in a row do not change it.
+        // three gaps. An outage is only one gap, so a few outages do not count as the usual lag.
         let repetitions = max(3, peaks.count * 3 / 8)
         if let usual = peaks.sorted(by: >).dropFirst(repetitions - 1).first {
             arrival.usualLag = usual

@@ -45,7 +45,8 @@ package struct RecordingOrder: Sendable {
         return !tests.isEmpty && tests.allSatisfy { $0.matches(name) }
     }
 
-    /// Rules that read each other, found by following the dependencies of the first remaining rule.
+    /// Returns the indexes of rules that form a dependency cycle, found by following the dependencies from the first
+    /// rule in `rest`.
     private static func cycle(in rest: [Int], _ needed: [[Int]]) -> [Int] {
         var path = [rest[0]]
         while let next = needed[path[path.count - 1]].first(where: rest.contains) {

@@ -12,8 +12,9 @@ package struct RuleState: Sendable, Equatable, Codable {
     var kind: Rule.Kind
     var name: String
     var labels: TextMap
-    /// A hash of the expression and `for`, to distinguish rules with the same name and labels; nil in states of earlier
-    /// releases.
+    /// A hash of the rule's expression and `for` duration, which tells apart rules with the same name and labels.
+    ///
+    /// It is nil in states that earlier releases have stored.
     var digest: String?
 
     package internal(set) var health = Health.unknown
@@ -34,9 +35,9 @@ package struct RuleState: Sendable, Equatable, Codable {
     var missingSeries: MissingSeries?
     /// Whether the last evaluation failed to produce a result, so that nothing is known about the alerts.
     var isQueryFailed = false
-    /// The series of the last evaluation that succeeded; they get a staleness marker when they end.
+    /// The series that the last successful evaluation wrote; each gets a staleness marker when it leaves the result.
     var written: [Labels] = []
-    /// The first evaluation time that a recording rule has left out, and has to catch up on.
+    /// The first evaluation time that a recording rule has skipped and has to catch up on; nil if it has skipped none.
     var waitingSince: Int64?
     /// The query time from which the next evaluation searches for recorded series that an outage has interrupted.
     ///
@@ -57,6 +58,6 @@ package struct RuleState: Sendable, Equatable, Codable {
         kind == other.kind && ByteString(name) == ByteString(other.name) && labels == other.labels
     }
 
-    /// Whether the rule is new in its group, and could have had alerts in another one.
+    /// Whether this is an alerting rule that is new in its group, and so could have had alerts in another group.
     var mayHaveEarlierAlerts: Bool { kind == .alerting && evaluatedAt == nil }
 }

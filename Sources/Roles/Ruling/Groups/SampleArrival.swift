@@ -8,7 +8,7 @@ struct SampleArrival: Sendable, Equatable, Codable {
     var newest: Int64
     /// How far ``newest`` was behind the evaluation time at the last evaluation, in milliseconds.
     var lag = Int64.max
-    /// The lag that the senders often reach, in milliseconds; nil until ``LagHistory`` has learned it.
+    /// The usual lag of the senders' newest sample, in milliseconds; nil until ``LagHistory`` has learned it.
     var usualLag: Int64?
     /// The last evaluation time at which the senders were silent.
     var silentAt: Int64?

@@ -4,7 +4,7 @@
 struct ScheduledGroup: Sendable {
     /// How long a group may be held up by rules that cannot read or write, in milliseconds.
     ///
-    /// After this time, the other rules continue without them.
+    /// After this time, such rules fail individually, and the other rules of the group continue.
     static let patience: Int64 = 20_000
 
     var group: RuleGroup
@@ -26,7 +26,7 @@ struct ScheduledGroup: Sendable {
     var awaitsAlerts = false
     /// Whether this process has completed an evaluation of the group's current definition.
     var isProven = false
-    /// Whether the store has an older state.
+    /// Whether `state` has changed since it was last saved in the store.
     var isUnsaved = false
     /// Evaluations up to this time may have written their results before they were interrupted.
     var interruptedAt: Int64 = .min

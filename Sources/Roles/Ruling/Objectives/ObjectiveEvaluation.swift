@@ -17,7 +17,8 @@ final class ObjectiveEvaluation: Sendable {
     private let samples = Mutex<[Int64: Result<ObjectiveSample, any Error>]>([:])
     /// The evaluation time for which the objective's burn rates and error budgets have already been written.
     ///
-    /// These are the results of two recording rules, but they are written in one request.
+    /// Burn rates and error budgets come from two separate recording rules. The burn rate rule writes both in one
+    /// request, and the other rule then skips its write.
     private let writtenAt = Mutex<Int64?>(nil)
 
     init(
@@ -96,8 +97,8 @@ final class ObjectiveEvaluation: Sendable {
             result = .failure(error)
         }
         samples.withLock { samples in
-            // Keep only the newest earlier entry. A recording rule that catches up adds an entry for each missed
-            // evaluation time, and only the newest time is needed again.
+            // Of the existing entries, keep only the one with the latest time. A recording rule that catches up adds an
+            // entry for each missed evaluation time, and only the latest time is needed again.
             let newest = samples.keys.max()
             samples = samples.filter { $0.key == newest }
             samples[time] = result

@@ -18,7 +18,7 @@ enum ObjectiveForm {
             && ["target", "workload", "total", "histogram"].contains { node[$0] != nil }
     }
 
-    /// The fields in a fixed order, and all values as strings.
+    /// Returns the objective with its fields in a fixed order, and with all values as strings.
     static func normalized(_ objective: YAMLNode) -> YAMLNode {
         texts(YAMLNode(fields.map { ($0.string, objective[$0]) }, at: objective))
     }
@@ -37,8 +37,9 @@ enum ObjectiveForm {
 extension YAMLNode {
     typealias Pairs = [(String, YAMLNode?)]
 
-    /// Creates a mapping, leaving out values that are nil or null; if a key occurs more than once, the last such value
-    /// is used.
+    /// Creates a mapping from pairs, leaving out those whose value is nil or null.
+    ///
+    /// If a key occurs more than once among the remaining pairs, the last pair wins.
     init(_ pairs: Pairs, at origin: YAMLNode) {
         var seen: Set<ByteString> = []
         let entries = pairs.reversed().compactMap { name, value -> Entry? in

@@ -3,17 +3,18 @@ internal import MetricsModel
 internal import PromQL
 internal import Traffic
 
-/// An objective, with shortcuts that compute the results of its group's expressions from event counts, without a query.
+/// An objective, with shortcuts that compute the results of its rules directly from event counts, without a query.
 ///
-/// It is a class because the ruler copies groups often.
+/// It is a class so that copying a group stays cheap, because the ruler copies groups often.
 final class ObjectiveRules: Sendable {
     enum Shortcut: Sendable {
         typealias Windows = (short: Int64, long: Int64, factor: Double)
 
         /// The series of one metric of the objective.
         case series(String)
-        /// The error budgets for which, in any of these window pairs, the burn rate exceeds the pair's factor in both
-        /// windows.
+        /// The result of a burn rate alert: one element for each error budget that is being used up too fast.
+        ///
+        /// That is the case if, for any of the window pairs, the burn rate exceeds the pair's factor in both windows.
         case burning([Windows])
         /// The result of `absent()` on the counters of total events.
         case absent

@@ -9,7 +9,9 @@ struct BurnWindows {
     let short: String
     let factor: Double
 
-    /// The windows that Google's SRE workbook recommends; Sloth uses the same windows for a period of 30 days.
+    /// The windows that Google's SRE workbook recommends for alerts that page; `ticket` has those for tickets.
+    ///
+    /// Sloth uses the same windows for a period of 30 days.
     static let page = [
         Self(long: "1h", short: "5m", factor: 14.4), Self(long: "6h", short: "30m", factor: 6),
     ]

@@ -118,7 +118,7 @@ extension RuleFileReader {
         )
     }
 
-    /// The mapping with its keys in snake case; reports unknown ones.
+    /// Returns the mapping with its keys converted to snake case, and reports keys that are not in `known`.
     private mutating func slothFields(
         _ node: YAMLNode,
         _ what: String,

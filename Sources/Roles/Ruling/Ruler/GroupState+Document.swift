@@ -65,7 +65,7 @@ extension [RuleStateRow] {
 }
 
 extension RuleGroupKey {
-    /// The group, and an error if there is one, for a line in the log.
+    /// Returns log metadata that names the group, and includes the error if there is one.
     func metadata(_ error: Any? = nil) -> Logger.Metadata {
         var metadata: Logger.Metadata = [
             "tenant": "\(tenant.name)", "namespace": "\(namespace)", "group": "\(name)",

@@ -4,9 +4,10 @@ internal import MetricsModel
 internal import PromQL
 internal import Synchronization
 
-/// Parses stored rule groups in a task for each tenant, so that no tenant waits for the documents of another.
+/// Parses stored rule groups in a separate task for each tenant, so that no tenant waits for the documents of another.
 ///
-/// The changes of one call take effect together, so a rule that moves between two groups is never missing.
+/// A tenant's changes from one call of `add` take effect together, so a rule that moves between two groups is never
+/// missing.
 final class ParsedRules: Sendable {
     private struct State {
         var snapshot = RuleSnapshot()

@@ -9,8 +9,9 @@ internal import Telemetry
 
 /// A folder with rule files.
 ///
-/// Files in a subfolder belong to the tenant with its name. Hidden entries are ignored: Kubernetes keeps the versions
-/// of a ConfigMap in such folders. An invalid file is refused as a whole, and its previous rules stay in force.
+/// The files in a subfolder belong to the tenant that the subfolder is named after. Hidden files and folders are
+/// ignored, because Kubernetes keeps the versions of a ConfigMap in hidden folders. An invalid file is refused as a
+/// whole, and the rules of its last valid version stay in force.
 package final class RuleFolder: Sendable {
     private struct File {
         /// The content of the file; nil if it cannot be read.
@@ -108,7 +109,7 @@ package final class RuleFolder: Sendable {
         state.unused = unused
     }
 
-    /// Reads a file up to one byte beyond the size limit; nil if it cannot be read.
+    /// Reads a file, but at most one byte more than ``maximumFileSize``; nil if the file cannot be read.
     private func contents(of name: String) -> Data? {
         guard let file = FileHandle(forReadingAtPath: path + "/" + name) else { return nil }
         defer { try? file.close() }

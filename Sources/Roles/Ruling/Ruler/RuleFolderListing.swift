@@ -4,7 +4,7 @@ internal import MetricsModel
 /// The entries of a folder of rules and of its subfolders, as relative paths.
 struct RuleFolderListing {
     private(set) var files: [String] = []
-    /// The folders that cannot be read; an empty path is the folder itself.
+    /// The folders that cannot be read; an empty path stands for the root folder.
     private(set) var unreadable: [String] = []
     /// The entries that are not read as rule files, each with the reason.
     private(set) var unused: [ByteString: String] = [:]
@@ -31,7 +31,7 @@ struct RuleFolderListing {
         }
         for name in names.sorted() where name.utf8.first != UInt8(ascii: ".") {
             let path = folder + name
-            // Follows symbolic links.
+            // `stat` follows symbolic links, so a link counts as the file or folder that it points to.
             var status = stat()
             let kind = stat(root + "/" + path, &status) == 0 ? status.st_mode & S_IFMT : S_IFREG
             if kind == S_IFDIR, folder.isEmpty, (try? TenantID(name)) != nil {

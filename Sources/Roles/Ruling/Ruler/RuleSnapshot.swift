@@ -13,8 +13,8 @@ struct RuleSnapshot: Sendable {
 
     /// The groups that may be evaluated.
     ///
-    /// All groups of ``starting`` tenants are excluded. A group that is not parsed yet may replace another group of its
-    /// tenant, or record series that another group reads.
+    /// All groups of ``starting`` tenants are excluded, even those that are already parsed. The reason is that a group
+    /// that is not parsed yet may replace one of them, or record series that one of them reads.
     var readyGroups: [RuleGroupKey: RuleGroup] {
         groups.filter { !starting.contains($0.key.tenant) }
     }

@@ -5,7 +5,10 @@ package import Scheduling
 internal import Synchronization
 package import Traffic
 
-/// The rule groups in force: built-in groups, stored groups and groups from a folder, in rising order of precedence.
+/// The rule groups in force, merged from three sources.
+///
+/// A group from the rule folder overrides a stored group with the same key, and a stored group overrides a built-in
+/// group.
 package final class RuleSources: Sendable {
     let stored: StoredRules
     let folder: RuleFolder?

@@ -8,9 +8,10 @@ extension Ruler {
     /// Records that the process was paused for a while, so the senders may have a backlog.
     func noteInterruption(at now: Int64) { queue.withLock { $0.noteInterruption(at: now) } }
 
-    /// The timestamp of the newest sample from clients.
+    /// The timestamp of the newest sample that clients have sent for the tenant whose data the group reads.
     ///
-    /// If the group has several source tenants, the result is the earliest of these tenants' newest timestamps.
+    /// If the group has several source tenants, the newest timestamp is looked up for each, and the earliest one is
+    /// returned.
     func newestSent(for due: DueGroup, at now: Int64) async throws -> Int64? {
         var times: [Int64?] = []
         for tenant in due.group.sourceTenants.isEmpty ? [due.key.tenant] : due.group.sourceTenants {

@@ -9,7 +9,9 @@ internal import Synchronization
 internal import Telemetry
 
 extension Ruler {
-    /// How long evaluations may continue when the process stops; the next process repeats those that take longer.
+    /// How long running evaluations may continue when the process stops.
+    ///
+    /// An evaluation that takes longer is repeated by the next process.
     private static let stopDelay = Duration.seconds(2)
     /// How long recording rules may still be catching up after an outage, in milliseconds.
     private static let recoveryTime: Int64 = 300_000
@@ -34,11 +36,11 @@ extension Ruler {
 
     /// Evaluates a group at each evaluation time that has passed since its last evaluation.
     ///
-    /// Evaluation times that have to wait for delayed samples or recordings stay due, and so do those that do not fit
-    /// into ``turnSeconds``.
+    /// Some evaluation times may stay due for a later call: those that have to wait for delayed samples or recordings,
+    /// and those that remain after ``turnSeconds`` have passed.
     ///
-    /// If ``DueGroup/isWatched`` is set, the group's stored state is marked as being evaluated, so that the next
-    /// process can detect a crash.
+    /// If ``DueGroup/isWatched`` is set, the group's stored state is marked as "evaluation in progress", so that the
+    /// next process can detect a crash.
     func evaluate(_ due: DueGroup, at now: Int64) async {
         defer { queue.withLock { $0.end(due.key) } }
         if due.missedCount > 0 { metrics.missed.increment(by: due.missedCount) }

@@ -82,8 +82,8 @@ package final class Ruler: Sendable {
     ///
     /// - Parameters:
     ///   - storedAt: When groups were written to the store; groups from files have no entry.
-    ///   - loading: Tenants that may have more groups than these.
-    ///   - formerTenants: Tenants that have had groups.
+    ///   - loading: The tenants whose groups are still being parsed, so that `groups` may lack some of them.
+    ///   - formerTenants: The tenants that have had groups before; they count towards `hasSeveralTenants` too.
     func replaceGroups(
         _ groups: [RuleGroupKey: RuleGroup],
         storedAt: [RuleGroupKey: Int64] = [:],
@@ -102,12 +102,13 @@ package final class Ruler: Sendable {
 
     // MARK: Sharing with other processes
 
-    /// Renews this process's leases, and takes over the groups of processes that have left, starting from the groups'
-    /// stored states.
+    /// Renews this process's leases, and takes over the groups of processes that have left.
     ///
-    /// The call also looks up the alerts that new alerting rules had in other groups. A group with such rules is not
-    /// evaluated before that lookup, so call this method after replacing the groups. A stored state whose group no
-    /// longer exists is removed later.
+    /// A group that is taken over continues from its stored state. A stored state whose group no longer exists is
+    /// removed later.
+    ///
+    /// This method also looks up the alerts that new alerting rules had in other groups. A group with such rules is not
+    /// evaluated before that lookup, so call this method after replacing the groups.
     func share(at now: Int64) async throws {
         defer { metrics.record(counts) }
         if queue.withLock({ $0.isEmpty }) {
@@ -135,8 +136,8 @@ package final class Ruler: Sendable {
 
     /// Takes over the groups of dead processes during a store outage, using states that were read before the outage.
     ///
-    /// - Parameter isRestart: Whether this process has not reached the store since it started. If so, and if it is the
-    ///   only ruler, it starts all groups.
+    /// - Parameter isRestart: True if this process has never reached the store since it started. If it is also the only
+    ///   ruler, it then starts all groups.
     func share(from states: () -> [RuleStateRow], isRestart: Bool, at now: Int64) async {
         // Until the store is back, start only borrowed partitions, which this process takes over from dead processes
         // without a lease. All other partitions wait for their stored states. If they started from old copies of the
@@ -148,8 +149,9 @@ package final class Ruler: Sendable {
 
     func isBorrowed(_ partition: HeldPartition) -> Bool { leases != nil && partition.lease == nil }
 
-    /// Gives up the partitions that this process no longer holds, and returns the held ones that it has not begun to
-    /// evaluate.
+    /// Gives up the partitions that this process no longer holds.
+    ///
+    /// - Returns: The partitions that this process holds but has not begun to evaluate.
     private func newPartitions() -> Set<HeldPartition> {
         let current = leases?.partitions ?? HeldPartition.all
         return queue.withLock { queue in
@@ -242,7 +244,8 @@ package final class Ruler: Sendable {
         }
     }
 
-    /// Stores the states that have changed since their last evaluation, or that the evaluation could not save.
+    /// Stores the group states that have changed after their last evaluation, and those that the evaluation failed to
+    /// save.
     ///
     /// - Returns: False if a write failed.
     @discardableResult

@@ -2,13 +2,13 @@ internal import ClusterInterface
 package import MetricsModel
 
 extension DeletionStore {
-    /// How far the clock of a process that accepts a deletion request may be behind that of the store, in milliseconds.
+    /// How far the clock of a process that accepts a deletion request may be behind the store's clock, in milliseconds.
     private static var clockTolerance: Int64 { 3_600_000 }
 
     /// Whether the deletion of the whole tenant was requested at or after `time`.
     func isDeleted(_ tenant: TenantID, since time: Int64) async throws -> Bool {
-        // The time range of a tenant deletion ends at the time of its request. So reading only this range skips the
-        // deletions that were requested earlier.
+        // The time range of a tenant deletion ends at the time when it was requested. Deletions that were requested
+        // well before `time` therefore do not overlap this range, and are not read.
         let range = TimeRange(start: time - Self.clockTolerance, end: .max)
         return try await deletions(of: tenant, overlapping: range).contains {
             $0.selectors.isEmpty && $0.requestedAt >= time

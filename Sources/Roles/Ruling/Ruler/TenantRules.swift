@@ -6,7 +6,7 @@ package import MetricsModel
 package struct TenantRules: Sendable {
     let sources: RuleSources
     let store: any RuleStore
-    /// nil if this process evaluates no rules.
+    /// The ruler of this process; nil if this process evaluates no rules.
     let ruler: Ruler?
     let settings: RulingSettings
     let logger: Logger

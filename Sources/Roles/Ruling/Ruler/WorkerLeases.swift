@@ -59,8 +59,9 @@ package final class WorkerLeases: Sendable {
             )
         }
         let all = await heartbeats(own.text).compactMap(BorrowedPartitions.Heartbeat.init(text:))
-        // A process that has just started also leaves alone the partitions of workers that still report a store outage.
-        // The store may have just recovered, and these workers need time to renew their leases.
+        // Never acquire a partition that another worker has borrowed. If this process has just started, also avoid the
+        // leased partitions of workers that still report a store outage. The store may have just recovered, and these
+        // workers need time to renew their leases.
         let isNew = clock() - startedAt < WorkerShare.leaseDuration
         let mask = all.filter { $0.worker != worker }.reduce(UInt64(0)) {
             $0 | $1.borrowed | (isNew && $1.isStoreAway ? $1.leased : 0)

@@ -9,8 +9,8 @@ struct TemplateArguments {
     private let depth: Int
     /// The approximate size in bytes of the printed values; see ``TemplateValue/size``.
     ///
-    /// The same value can occur several times, so the size may double with each level of nesting. The size is therefore
-    /// capped at a value that is above all limits.
+    /// The same value can occur several times, so the size may double with each level of nesting. To prevent an
+    /// overflow, the size is capped just above ``TemplateBudget/maximumBytes``.
     let size: Int
 
     init(_ values: [TemplateValue]) throws(TemplateFault) {

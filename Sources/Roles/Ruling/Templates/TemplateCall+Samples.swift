@@ -30,7 +30,7 @@ extension TemplateCall {
         }
     }
 
-    /// Sorts samples by a label; equal samples keep their order.
+    /// Sorts samples by the value of a label; samples with the same label value keep their order.
     private func sorted(
         _ samples: [TemplateContext.Element],
         by name: String

@@ -11,9 +11,10 @@ struct TemplatePattern {
     ///
     /// The memory of a search is quadratic in their number.
     static let maximumGroupCount = 256
-    /// The limit on the size of a text multiplied by the size of the replacement.
+    /// The upper limit for the product of two sizes in bytes: that of the text and that of the replacement.
     ///
-    /// That product bounds the number of bytes that one match can expand to.
+    /// The product bounds the number of bytes that one match can expand to, because each group reference in the
+    /// replacement can copy the whole text.
     private static let maximumProduct = 16 << 20
 
     /// The budget cost of compiling, in bytes: per byte of the expression, and per compiled instruction.
@@ -34,8 +35,8 @@ struct TemplatePattern {
             // As in Go's regular expressions, the dot must not match a line break.
             expression = try RegularExpression("(?-s:\(pattern))")
         } catch {
-            // If the pattern is too large, use up the remaining budget. Detecting an oversized pattern takes as much
-            // time as the budget allows for a whole template.
+            // If the pattern is too large, use up the remaining budget, because finding this out has already taken as
+            // much time as the budget allows for a whole template.
             if error.code == .patternTooLarge {
                 try call.budget.spend(bytes: TemplateBudget.maximumBytes - call.budget.bytes)
             }

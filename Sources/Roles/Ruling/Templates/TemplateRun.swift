@@ -179,7 +179,7 @@ struct TemplateRun {
         output += text
     }
 
-    /// Enters a level of recursion; the caller decrements the count when it leaves.
+    /// Enters a level of recursion; the caller must decrement `nesting` when it leaves that level.
     mutating func nest() throws(TemplateFault) {
         guard nesting < Self.maximumNesting else {
             throw .failed("more than \(Self.maximumNesting) nested actions and parentheses")

@@ -19,9 +19,9 @@ enum TemplateValue {
     case samples(TemplateSampleList)
     /// The root data object, which is the value of `.` at the start of a template.
     case data
-    /// Milliseconds since the Unix epoch.
+    /// A point in time, in milliseconds since the Unix epoch.
     case time(Int64)
-    /// Nanoseconds.
+    /// A duration in nanoseconds.
     case duration(Int64)
 
     init(_ literal: TemplateLiteral) {

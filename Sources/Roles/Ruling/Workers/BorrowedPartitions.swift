@@ -2,7 +2,8 @@
 ///
 /// A borrowed partition is evaluated without a lease.
 ///
-/// Workers learn of each other through heartbeats that ingesters pass on. Each set of partitions is a mask of 64 bits.
+/// Workers learn of each other through heartbeats that ingesters pass on. A set of partitions is represented as a mask
+/// of 64 bits, in which bit `n` stands for partition `n`.
 struct BorrowedPartitions: Sendable {
     /// The state that a worker reports to the other workers.
     struct Heartbeat: Sendable {

@@ -3,8 +3,9 @@ package import ClusterInterface
 /// Decides which partitions of the rule groups a worker evaluates.
 ///
 /// A worker is a process that evaluates rules. It holds one lease to announce its presence, and one for each of its
-/// partitions. No worker keeps more than an equal share of the partitions, and a worker with fewer acquires free ones.
-/// Partitions are free at the start, after a worker has died, and after they were released for a new worker.
+/// partitions. No worker keeps more than an equal share of the partitions, and a worker with less than its share
+/// acquires free partitions. Partitions are free at the start, after their worker has died, and after their worker has
+/// released them because a new worker joined.
 ///
 /// While the store is unavailable, no partition can be acquired, so a worker continues with the partitions that it has.
 /// A worker cannot tell whether the store is down or only its own connection is lost. In the second case another worker
@@ -32,7 +33,8 @@ package struct WorkerShare: Sendable {
     package static let leaseDuration: Int64 = 20_000
     /// The time between two renewals.
     package static let renewalInterval: Int64 = 5000
-    /// How long before a lease expires the worker stops writing, so that writes in flight arrive in time.
+    /// How long before a lease expires the worker stops writing, so that writes in flight arrive while the lease is
+    /// still valid.
     static let margin: Int64 = 5000
 
     /// How many milliseconds a worker keeps using its leases after repeated failed renewals.
@@ -53,8 +55,9 @@ package struct WorkerShare: Sendable {
     /// The time at which the last successful renewal was requested, or at which a renewal was last found to be
     /// unnecessary.
     private var renewedAt: Int64?
-    /// The time before which this worker acquires no free partition, so that former holders can renew their leases
-    /// after an outage of the store.
+    /// The time before which this worker acquires no free partition.
+    ///
+    /// After an outage of the store, this delay lets the former holders of the partitions renew their leases first.
     private var acquiresFrom = Int64.min
 
     /// - Parameter worker: Identifies this process among all workers.
@@ -88,8 +91,9 @@ package struct WorkerShare: Sendable {
     ///   - borrowed: The partitions that this worker has evaluated without a lease. The worker acquires them at once,
     ///     so that it can store the states of their groups.
     package mutating func renewed(_ all: [Lease], asked: Int64, borrowed: [Int] = []) -> [Effect] {
-        // After an outage of the store, all leases have expired. Their former holders have newer rule states than the
-        // store, so give those workers time to renew their leases before this worker acquires any free partition.
+        // A long gap since the last renewal suggests an outage of the store, during which all leases have expired. The
+        // former holders have newer rule states than the store, so give them time to renew their leases before this
+        // worker acquires any free partition.
         if asked - (renewedAt ?? asked) > 2 * Self.renewalInterval {
             acquiresFrom = Self.end(asked)
         }
@@ -120,8 +124,8 @@ package struct WorkerShare: Sendable {
     /// Records that a renewal has failed.
     package mutating func failed(at now: Int64) {
         failureCount += 1
-        // Do not extend the leases after a single failure. The failure may be caused by a pause of this process, during
-        // which other workers have taken over its partitions.
+        // Do not keep using the leases beyond their end after a single failure. The failure may be caused by a pause of
+        // this process, during which other workers have taken over its partitions.
         guard failureCount > 1 else { return }
         for name in holdings.keys {
             holdings[name]?.end = now + Self.outageStep

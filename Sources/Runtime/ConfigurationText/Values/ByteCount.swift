@@ -23,7 +23,7 @@ package struct ByteCount: Sendable, Hashable, Comparable, CustomStringConvertibl
 
     package static func < (left: Self, right: Self) -> Bool { left.bytes < right.bytes }
 
-    /// The size in the largest binary unit that divides it.
+    /// The size as text, in the largest binary unit that divides it without remainder.
     package var description: String {
         for unit in Self.units.prefix(3) where bytes > 0 && bytes.isMultiple(of: unit.bytes) {
             return "\(bytes / unit.bytes)\(unit.suffix)"

@@ -11,9 +11,10 @@ package enum ConfigurationDuration {
         return DurationLiteral.milliseconds(text).map { .milliseconds($0) }
     }
 
-    /// The shortest text that ``parse(_:)`` reads back to the same duration.
+    /// Formats a duration in the syntax that ``parse(_:)`` reads.
     ///
-    /// Parts below a millisecond are cut off. Days are used only for two or more whole days, so a day is `24h`.
+    /// Fractions of a millisecond are cut off. The unit `d` is used only if the duration is a whole number of days and
+    /// at least two days, so one day is `24h`.
     package static func format(_ duration: Duration) -> String {
         var left = duration.milliseconds
         guard left > 0 else { return "0" }

@@ -39,7 +39,7 @@ extension StructuredValue {
         return Labels(labels)
     }
 
-    /// A mapping that JSON and YAML read in the same way.
+    /// Formats labels as a mapping that is valid and means the same in both JSON and YAML.
     package static func text(of labels: Labels) -> String {
         "{" + labels.pairs.map { quoted($0.name) + ":" + quoted($0.value) }.joined(separator: ",")
             + "}"

@@ -4,7 +4,7 @@ package import Machine
 package struct NetworkAddress: Sendable, Hashable, CustomStringConvertible {
     /// A name or a literal address, without brackets; empty for every interface.
     package var host: String
-    /// 0 … 65535; a server that listens on port 0 gets a free port from the system.
+    /// The port, from 0 to 65535; a server that listens on port 0 gets a free port from the system.
     package var port: Int
 
     package init(host: String, port: Int) {
@@ -58,7 +58,9 @@ package struct NetworkAddress: Sendable, Hashable, CustomStringConvertible {
 }
 
 extension NetworkAddress {
-    /// The address to bind a socket to; the wildcard covers both IPv4 and IPv6 if the machine supports them.
+    /// The address to bind a socket to.
+    ///
+    /// An empty host is replaced by the wildcard address, which covers both IPv4 and IPv6 if the machine supports them.
     package func bound() -> NetworkAddress {
         host.isEmpty ? NetworkAddress(host: HostFacts.wildcard, port: port) : self
     }

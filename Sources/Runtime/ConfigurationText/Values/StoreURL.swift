@@ -39,8 +39,8 @@ package enum StoreURL: Sendable, Hashable, CustomStringConvertible {
         guard let scheme = firstRange(of: "://", in: text) else { return text }
         let afterScheme = text[scheme.upperBound...]
         let queryStart = afterScheme.firstIndex(of: "?") ?? afterScheme.endIndex
-        // The URL may be ambiguous, because a password may contain `?` and a parameter may contain `@`. Mask the
-        // secrets of both interpretations.
+        // The URL may be ambiguous: a `?` may start the query or be part of a password, and an `@` may end the password
+        // or be part of a query parameter. Mask the secrets of both interpretations.
         var secrets = secretValues(inQueryOf: afterScheme)
         if let userEnd = afterScheme[..<queryStart].lastIndex(of: "@")
             ?? afterScheme.lastIndex(of: "@"),

@@ -69,7 +69,9 @@ package enum StructuredValue {
         (0x7F...0x9F).contains(scalar.value) || [0x2028, 0x2029, 0xFEFF].contains(scalar.value)
     }
 
-    /// Converts a node of the overrides file to the single text that other sources use; nil if it is nested too deeply.
+    /// Converts a nested value from the overrides file to a single string, as flags and environment variables give it.
+    ///
+    /// - Returns: nil if the value is nested too deeply.
     static func text(of node: YAMLNode, depth: Int = 0) -> String? {
         guard depth <= maximumDepth else { return nil }
         if let text = node.text {

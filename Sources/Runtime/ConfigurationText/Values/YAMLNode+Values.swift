@@ -6,7 +6,9 @@ extension PropertyText {
 }
 
 extension YAMLNode {
-    /// Converts the node to flag syntax: `true` for `yes`, `1500` for `1_500`, and commas between list items.
+    /// Converts the node to the syntax of flags.
+    ///
+    /// For example, `yes` becomes `true`, `1_500` becomes `1500`, and the items of a list are joined with commas.
     ///
     /// - Returns: nil if the node does not fit the form. Null counts as an empty structure, and fits no other form.
     package func text(as form: ValueForm) -> String? {

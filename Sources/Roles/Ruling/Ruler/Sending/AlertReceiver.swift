@@ -87,7 +87,9 @@ package final class AlertReceiver: AlertSink {
     /// Stops delivery, because the receiver was removed.
     package func leave() { state.withLock { $0.isGone = true } }
 
-    /// Sends until the receiver is gone or the process stops; then it tries once more to send the queued alerts.
+    /// Sends alerts until the receiver is removed or the process stops.
+    ///
+    /// When the process stops, it makes one last attempt to send the queued alerts.
     package func run(_ send: @escaping Send) async {
         await withDiscardingTaskGroup { requests in
             var nextCleaning = clock.uptime

@@ -33,7 +33,9 @@ extension FormattedText {
         "[\(values.map { text(.float($0), directive) }.joined(separator: " "))]"
     }
 
-    /// Formats an integer field of a histogram; `type` is its Go type, shown if the verb does not fit.
+    /// Formats an integer field of a histogram.
+    ///
+    /// - Parameter type: The field's Go type, which is shown if the verb cannot format an integer.
     private static func number(_ value: Int, _ type: String, _ directive: Directive) -> String {
         if let text = integer(value, directive) { return text }
         var plain = directive

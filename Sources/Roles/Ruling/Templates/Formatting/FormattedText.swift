@@ -1,7 +1,10 @@
 internal import MetricsModel
 internal import PromQL
 
-/// Formats values like Go's `Printf`: a verb that does not fit is shown in the text, and is not an error.
+/// Formats values like Go's `Printf`.
+///
+/// A verb that does not match the type of its argument is not an error; the output shows a marker such as
+/// `%!d(string=abc)` instead.
 struct FormattedText {
     /// The largest width and precision.
     private static let maximumSize = 10_000
@@ -170,7 +173,7 @@ struct FormattedText {
         return "%!\(directive.verb)(\(value.typeName)=\(shown))"
     }
 
-    /// - Returns: nil if the verb does not fit the value.
+    /// - Returns: nil if the directive's verb does not apply to the type of the value.
     private static func fitting(_ value: TemplateValue, _ directive: Directive) -> String? {
         switch value {
         case .float(let number): return float(number, directive)
@@ -302,7 +305,7 @@ struct FormattedText {
         guard missing > 0 else { return text }
         if directive.isLeft { return text + String(repeating: " ", count: missing) }
         guard directive.hasZeros else { return String(repeating: " ", count: missing) + text }
-        // Padding zeros follow the sign.
+        // Insert the padding zeros between the sign and the digits.
         let sign = text.unicodeScalars.prefix(while: "+- ".unicodeScalars.contains)
         return String(sign) + zeros(missing) + String(text.unicodeScalars[sign.endIndex...])
     }

@@ -1,4 +1,4 @@
-/// Numbers with four significant digits and a prefix, such as `12.35M`.
+/// Formats numbers with four significant digits and a unit prefix, such as `12.35M`.
 enum HumanNumber {
     /// Formats a number with prefixes for powers of 1000.
     static func decimal(_ value: Double) -> String {

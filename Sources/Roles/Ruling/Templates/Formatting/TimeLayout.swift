@@ -15,7 +15,7 @@ enum TimeLayout {
 
     /// The number of bytes that are charged to the template's budget for each byte of a layout.
     ///
-    /// The number is more than 1 because the text at each position is compared with all entries of `parts`.
+    /// The number is more than 1 because formatting compares each position of the layout with all entries of `parts`.
     static let costOfByte = 8
 
     /// Formats a time like `2015-06-23 13:19:44.128 +0000 UTC`, without trailing zeros in the fraction.
@@ -76,6 +76,6 @@ enum TimeLayout {
 }
 
 extension Int64 {
-    /// The whole seconds of a time in milliseconds, rounded down.
+    /// This time in milliseconds, converted to whole seconds and rounded down.
     var flooredSeconds: Int64 { self / 1000 - (self % 1000 < 0 ? 1 : 0) }
 }

@@ -1,6 +1,7 @@
 /// Parses numbers in the syntax of Go's `strconv`.
 enum NumberSyntax {
-    /// An integer of a template: decimal, `0x1F`, `0b11`, `0o17` or `017`, with underscores.
+    /// Parses an integer literal of a template, which may contain underscores: decimal, `0x1F`, `0b11`, `0o17` or
+    /// `017`.
     static func integer(_ text: some StringProtocol) -> Int? {
         guard text.utf8.allSatisfy(UTF8.isASCII) else { return nil }
         var digits = Substring(text)

@@ -2,7 +2,9 @@ internal import PromQL
 
 /// Splits a template into tokens.
 struct TemplateLexer {
-    /// The maximum number of tokens of a template; even the shortest token takes tens of bytes of memory.
+    /// The maximum number of tokens of a template.
+    ///
+    /// The number is limited because even a token of one character takes tens of bytes of memory.
     static let maximumTokenCount = 200_000
     /// The longest name or number in bytes.
     static let maximumWordSize = 4096

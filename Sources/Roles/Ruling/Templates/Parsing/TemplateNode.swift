@@ -26,7 +26,7 @@ struct TemplateBranch: Sendable {
 struct TemplatePipeline: Sendable {
     /// The variables that are set.
     var variables: [String] = []
-    /// Whether the variable exists already: `=` instead of `:=`.
+    /// Whether the pipeline assigns to existing variables with `=`, instead of declaring new ones with `:=`.
     var assigns = false
     var commands: [[TemplateOperand]] = []
 }
@@ -35,7 +35,7 @@ indirect enum TemplateOperand: Sendable {
     case dot
     case noValue
     case literal(TemplateLiteral)
-    /// A variable, including its dollar sign; `$` is the data at the start of the template.
+    /// A variable, including its dollar sign; `$` alone is the data that was passed to the template.
     case variable(String)
     case function(TemplateFunction)
     case parentheses(TemplatePipeline)

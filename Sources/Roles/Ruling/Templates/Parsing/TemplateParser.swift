@@ -165,7 +165,7 @@ struct TemplateParser {
 
     // MARK: Tokens
 
-    /// The next token; after the end it is always the last one.
+    /// The next token; at the end of the input, it keeps returning the last token.
     var peek: TemplateToken { tokens[min(position, tokens.count - 1)].token }
 
     mutating func next() -> TemplateToken {
