@@ -4,8 +4,12 @@ package import MetricsModel
 /// An SQL statement with its values, for both PostgreSQL and SQLite.
 ///
 /// An interpolated value becomes a parameter, never text. An interpolated statement becomes a part of this one:
-/// ```swift "select epoch from leases where name = \(name) \(.forUpdate)" ``` `SQLStatement+Dialects.swift` defines the
-/// fragments that differ between the two databases.
+///
+/// ```swift
+/// "select epoch from leases where name = \(name) \(.forUpdate)"
+/// ```
+///
+/// `SQLStatement+Dialects.swift` defines the fragments that differ between the two databases.
 package struct SQLStatement: ExpressibleByStringInterpolation, Sendable {
     enum Part: Sendable {
         case text(String)
