@@ -38,7 +38,8 @@ struct PushWindow<Waiter> {
     private var pending: [UInt64: Pending] = [:]
     private var nextNumber: UInt64 = 0
     private var nextToSend: UInt64 = 0
-    private var nextToExpire: UInt64 = 0
+    /// The lowest sequence number of a pending write; nil if no write is pending.
+    private var oldest: UInt64?
     /// Whether a write has timed out and no write has been answered since.
     ///
     /// If so, a new write is admitted only while no other write is pending. That write probes the server.
@@ -131,7 +132,7 @@ struct PushWindow<Waiter> {
         // This write may have a lower sequence number than one that was admitted before it, because taking a number and
         // being admitted are separate steps.
         nextToSend = min(nextToSend, number)
-        nextToExpire = min(nextToExpire, number)
+        oldest = min(oldest ?? number, number)
     }
 
     /// Whether an admitted write has not been sent yet.
@@ -167,7 +168,9 @@ struct PushWindow<Waiter> {
     mutating func finish(_ number: UInt64) -> Waiter? {
         guard let ended = pending.removeValue(forKey: number) else { return nil }
         pendingBytes -= ended.size
-        if number == nextToExpire { nextToExpire = oldest ?? nextNumber }
+        if number == oldest {
+            oldest = pending.isEmpty ? nil : (number..<nextNumber).first { pending[$0] != nil }
+        }
         return ended.waiter
     }
 
@@ -183,13 +186,6 @@ struct PushWindow<Waiter> {
 
     /// When the oldest write expires; nil if none is pending.
     var nextDeadline: ContinuousClock.Instant? { oldest.flatMap { pending[$0] }?.deadline }
-
-    /// The sequence number of the oldest pending write.
-    ///
-    /// The search starts at `nextToExpire`, and skips the numbers of writes that have ended or have not been admitted.
-    private var oldest: UInt64? {
-        pending.isEmpty ? nil : (nextToExpire..<nextNumber).first { pending[$0] != nil }
-    }
 
     /// Starts to open the stream.
     ///
@@ -236,7 +232,7 @@ struct PushWindow<Waiter> {
             pending = [:]
             pendingBytes = 0
             nextToSend = nextNumber
-            nextToExpire = nextNumber
+            oldest = nil
         }
         return pending.sorted { $0.key < $1.key }.map(\.value.waiter)
     }

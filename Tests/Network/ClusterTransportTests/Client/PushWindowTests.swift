@@ -210,6 +210,42 @@ import Testing
         #expect(window.link == .down(cause: "closed", wasOpen: true))
     }
 
+    /// The second number is never admitted. A search that always started there would exceed the time limit.
+    @Test(.timeLimit(.minutes(2)))
+    func `the next deadline is that of the oldest write, whatever was refused before`() {
+        var random = SeededGenerator(seed: 1)
+        var window = window()
+        _ = window.finish(admit("first", to: &window))
+        _ = window.takeNumber()
+        var (reserved, admitted): ([UInt64], [UInt64]) = ([], [])
+        func time(of number: UInt64) -> ContinuousClock.Instant { start + .seconds(number) }
+        for _ in 0..<300_000 where !Task.isCancelled {
+            if reserved.count < 3 { reserved.append(window.takeNumber()) }
+            let number = reserved.remove(at: Int.random(in: reserved.indices, using: &random))
+            if Bool.random(using: &random) { reserved.append(window.takeNumber()) }
+            if Int.random(in: 0..<3, using: &random) > 0 {
+                window.admit(
+                    "",
+                    number: number,
+                    payload: payload,
+                    of: .anonymous,
+                    at: time(of: number)
+                )
+                admitted.append(number)
+            }
+            while admitted.count > Int.random(in: 0...8, using: &random) {
+                _ = window.finish(
+                    admitted.remove(at: Int.random(in: admitted.indices, using: &random))
+                )
+            }
+            let expected = admitted.min().map { time(of: $0) + .seconds(10) }
+            guard window.nextDeadline == expected else {
+                Issue.record("the deadline is wrong with the pending writes \(admitted)")
+                return
+            }
+        }
+    }
+
     @Test func `losing the stream twice is losing it once`() {
         var window = window()
         window.connected()
