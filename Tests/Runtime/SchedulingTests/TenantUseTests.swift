@@ -42,6 +42,36 @@ import Testing
         #expect((use.time(of: a), use.time(of: b)) == (250, 1000))
     }
 
+    @Test func `an hour of work beside a light tenant leaves only a short lead`() {
+        let use = TenantUse()
+        for tenant in [a, c] { use.begin(tenant) }
+        for _ in 0..<7200 { use.add(1_000_000_000, to: a) }
+        use.begin(b)
+        #expect(use.time(of: a) - use.time(of: b) == TenantUse.greatestLead)
+        use.add(TenantUse.greatestLead + 1, to: b)
+        #expect(use.time(of: a) < use.time(of: b))
+        #expect(use.time(of: c) < use.time(of: a))
+        for tenant in [a, b, c] { use.end(tenant) }
+        for tenant in [a, b, c] { #expect(use.time(of: tenant) == 0) }
+    }
+
+    @Test(arguments: [1, 4])
+    func `heavy tenants share by weight, and a light tenant comes before them`(weight: Int) {
+        var limits = TenantLimits()
+        limits.tenantWeight = weight
+        let use = TenantUse(limits: LimitsTable(overrides: [a: limits]))
+        for tenant in [a, b, c] { use.begin(tenant) }
+        var slicesOfA = 0
+        for _ in 0..<(weight + 1) * 100 {
+            let next = use.time(of: a) <= use.time(of: b) ? a : b
+            use.add(TenantUse.greatestLead / 10, to: next)
+            if next == a { slicesOfA += 1 }
+        }
+        #expect(slicesOfA == weight * 100)
+        #expect(use.time(of: a) == use.time(of: b))
+        #expect(use.time(of: a) - use.time(of: c) == TenantUse.greatestLead)
+    }
+
     @Test func `nobody is remembered once all queries have ended`() {
         let use = TenantUse()
         for tenant in [a, b, c] {

@@ -7,15 +7,22 @@ internal import Synchronization
 /// Only differences between tenants count. When an idle tenant becomes active, its time is raised to the lowest time
 /// among the active tenants, so it gains no credit from being idle. A tenant is also not penalised for compute time
 /// that it used while no other tenant had work.
+///
+/// No tenant is more than ``greatestLead`` ahead of another. The bound raises the tenants that are behind. If it
+/// capped the tenants that are ahead instead, all heavy tenants would be equal, whatever their use and their weights.
 package final class TenantUse: Sendable {
     private struct State {
-        /// Each tenant's compute time in nanoseconds, divided by its weight.
-        var time: [TenantID: Int64] = [:]
+        /// Each tenant's compute time in nanoseconds, divided by its weight; read it with `time(of:)`.
+        var recorded: [TenantID: Int64] = [:]
+        /// The time that every tenant counts as having at least; it trails the highest time by `greatestLead`.
+        var minimum: Int64 = 0
         /// The tenants whose work runs or waits.
         var active: [TenantID: Active] = [:]
 
         /// The lowest compute time among the tenants that have running or waiting work.
-        var floor: Int64? { active.keys.lazy.map { time[$0] ?? 0 }.min() }
+        var floor: Int64? { active.keys.lazy.map { self.time(of: $0) }.min() }
+
+        func time(of tenant: TenantID) -> Int64 { max(recorded[tenant] ?? 0, minimum) }
     }
 
     private struct Active {
@@ -23,6 +30,12 @@ package final class TenantUse: Sendable {
         var count = 0
         var weight: Int64 = 1
     }
+
+    /// The greatest difference between the times of two tenants, in nanoseconds.
+    ///
+    /// It limits how long a tenant waits because of its past use. It is far longer than a time slice or a small query,
+    /// so that those are counted in full.
+    static let greatestLead: Int64 = 2_000_000_000
 
     private let state = Mutex(State())
     private let limits: LimitsTable?
@@ -33,11 +46,14 @@ package final class TenantUse: Sendable {
     /// The tenant's compute time in nanoseconds, divided by its weight.
     ///
     /// The value is meaningful only in comparison with the values of other tenants.
-    package func time(of tenant: TenantID) -> Int64 { state.withLock { $0.time[tenant] ?? 0 } }
+    package func time(of tenant: TenantID) -> Int64 { state.withLock { $0.time(of: tenant) } }
 
     package func add(_ nanoseconds: Int64, to tenant: TenantID) {
         state.withLock { state in
-            state.time[tenant, default: 0] += nanoseconds / (state.active[tenant]?.weight ?? 1)
+            let weight = state.active[tenant]?.weight ?? 1
+            let total = state.time(of: tenant) + nanoseconds / weight
+            state.recorded[tenant] = total
+            state.minimum = max(state.minimum, total - Self.greatestLead)
         }
     }
 
@@ -46,7 +62,7 @@ package final class TenantUse: Sendable {
         let weight = Int64(limits?.limits(for: tenant).tenantWeight ?? 1)
         state.withLock { state in
             if state.active[tenant] == nil, let floor = state.floor {
-                state.time[tenant] = max(state.time[tenant] ?? floor, floor)
+                state.recorded[tenant] = max(state.recorded[tenant] ?? floor, floor)
             }
             state.active[tenant, default: Active()].count += 1
             state.active[tenant]?.weight = weight
@@ -66,12 +82,15 @@ package final class TenantUse: Sendable {
             }
             state.active[tenant] = nil
             guard let floor = state.floor else {
-                state.time.removeAll(keepingCapacity: true)
+                state.recorded.removeAll(keepingCapacity: true)
+                state.minimum = 0
                 return
             }
-            if state.time[tenant] ?? 0 <= floor { state.time[tenant] = nil }
-            guard state.time.count > 2 * state.active.count + 64 else { return }
-            state.time = state.time.filter { $0.value > floor || state.active[$0.key] != nil }
+            if state.time(of: tenant) <= floor { state.recorded[tenant] = nil }
+            guard state.recorded.count > 2 * state.active.count + 64 else { return }
+            state.recorded = state.recorded.filter {
+                $0.value > floor || state.active[$0.key] != nil
+            }
         }
     }
 }
