@@ -68,7 +68,8 @@ struct ResultsCache: Sendable {
         for case (let piece, var key?) in zip(pieces, keys) {
             let part = result.part(piece.steps)
             key.isPart = !piece.isWhole
-            let size = 512 + key.text.string.utf8.count + 16 * key.version.blocks.count
+            let versionSize = 16 * key.version.blocks.count + 8 * key.version.changes.count
+            let size = 512 + key.text.string.utf8.count + versionSize
             cache.insert(part, size: size + part.size(inPieces: 1), for: key, of: key.tenant)
         }
     }

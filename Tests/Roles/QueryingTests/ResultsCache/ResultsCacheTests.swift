@@ -1,5 +1,6 @@
 import ClusterInterface
 import MetricsModel
+import Scheduling
 import Synchronization
 import TestSupport
 import Testing
@@ -132,6 +133,28 @@ import Testing
         }
         #expect(joined.hasCertainInfos)
         #expect(joined.finish().infos == [info(2)])
+    }
+
+    @Test func `a cached piece is charged for the change of each ingester in its key`() {
+        func charge(ingesters: Int) -> Int {
+            let ledger = MemoryLedger()
+            let cache = ResultsCache(size: 1 << 20, in: ledger)
+            let changes = [UInt64](repeating: 1, count: ingesters)
+            let key: ResultsCache.Key? = ResultsCache.Key(
+                tenant: .anonymous,
+                text: ByteString("m"),
+                features: .standard,
+                lookbackDelta: nil,
+                steps: 1...5,
+                step: 1,
+                samples: .all,
+                version: SampleVersion.Part(blocks: [], changes: changes, deletion: 0)
+            )
+            let piece = StepPieces.Piece(steps: 1...5, whole: 1...5)
+            cache.insert(Self.result(["a": [1]]), [piece], [key])
+            return ledger.size(of: .caches)
+        }
+        #expect(charge(ingesters: 101) - charge(ingesters: 1) == 800)
     }
 
     /// - Parameter times: By the name of the series.
