@@ -10,6 +10,9 @@ final class CatalogCache: Sendable {
         /// The ingesters that the query asked before it read the catalog; nil if the key is for deletions, not blocks.
         let ingesters: [String]?
 
+        /// The approximate number of bytes of the list of ingesters.
+        var size: Int { 16 * (ingesters?.count ?? 0) }
+
         func hash(into hasher: inout Hasher) {
             hasher.combine(tenant)
             hasher.combine(range)
@@ -82,7 +85,7 @@ final class CatalogCache: Sendable {
         }
         var entry = Entry(readAt: now)
         try await read(&entry)
-        entries.insert(entry, size: entry.size, for: key, of: key.tenant)
+        entries.insert(entry, size: key.size + entry.size, for: key, of: key.tenant)
         return entry
     }
 
