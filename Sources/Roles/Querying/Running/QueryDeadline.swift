@@ -20,7 +20,7 @@ final class QueryDeadline: Sendable {
         self.now = now
     }
 
-    /// A deadline at the same time, for another attempt of the query.
+    /// A new, uncancelled deadline with the same end time, for another attempt of the query.
     var renewed: QueryDeadline { QueryDeadline(timeout: end - now(), now: now) }
 
     func cancel() { isCancelled.store(true, ordering: .relaxed) }
