@@ -484,6 +484,20 @@ import Testing
         }
     }
 
+    @Test func `a group that stops for a deleted tenant releases its memory`() async throws {
+        try await withStore { store in
+            let start = try await time(of: store) - 3 * Self.minute
+            let rules = try groups("  - {record: one, expr: vector(1)}\n")
+            let ruler = try await ruler(Tenant(), store, rules, at: start)
+            await evaluateDue(ruler, at: start + Self.minute)
+            let before = ruler.claims.withLock { $0.count }
+            _ = try await store.order([], of: .anonymous, in: .all)
+            await evaluateDue(ruler, at: start + 4 * Self.minute)
+            let after = ruler.claims.withLock { $0.count }
+            #expect(before == 1 && after == 0)
+        }
+    }
+
     @Test func `groups that go with their tenant leave no markers, and keep their history`()
         async throws
     {
