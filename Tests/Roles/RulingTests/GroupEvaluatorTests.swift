@@ -124,6 +124,20 @@ import Testing
         }
     }
 
+    /// Fails every write that has more than `maximumCount` series.
+    private struct LimitedWriter: SampleWriter {
+        struct Refusal: RetryableError { let isTemporary: Bool }
+
+        let tenant: MemoryTenant
+        let maximumCount: Int
+        var isTemporary = false
+
+        func write(_ series: [SampledSeries], of id: TenantID) async throws -> SampleWriteAnswer {
+            guard series.count <= maximumCount else { throw Refusal(isTemporary: isTemporary) }
+            return try await tenant.write(series, of: id)
+        }
+    }
+
     /// A ruler over `up{job="api"}`, which has a point each minute.
     private struct Bench {
         let tenant: MemoryTenant
@@ -133,6 +147,8 @@ import Testing
         var options = EvaluationOptions()
         /// Reads in place of the tenant.
         var reader: (any ExpressionEvaluator)?
+        /// Writes in place of the tenant.
+        var writer: (any SampleWriter)?
 
         var alerts: [Alert] { state.rules.flatMap(\.alerts.active) }
 
@@ -162,7 +178,7 @@ import Testing
             options.newestSent = newest.map { min($0, time) * minute } ?? options.newestSent
             return try await GroupEvaluator(
                 evaluator: reader ?? tenant,
-                writer: tenant,
+                writer: writer ?? tenant,
                 settings: settings,
                 limits: LimitsTable(defaults: limits),
                 clock: { 0 }
@@ -540,6 +556,51 @@ import Testing
         _ = try await bench.evaluate(1)
         #expect(try await bench.values("a", at: 1) == [])
         #expect(try await bench.values("b", at: 1) == [1])
+    }
+
+    @Test(arguments: [false, true])
+    func `the series of a failed write are remembered only if they may be stored`(
+        isTemporary: Bool
+    ) async throws {
+        var bench = try Bench(up: "0 1 2 3", "  - {record: a, expr: 'count_values(\"n\", up)'}\n")
+        bench.options.skipsUnavailable = true
+        _ = try await bench.evaluate(0)
+        let stored = bench.state.rules[0].written
+        bench.writer = LimitedWriter(
+            tenant: bench.tenant,
+            maximumCount: 0,
+            isTemporary: isTemporary
+        )
+        for time in 1...3 as ClosedRange<Int64> { _ = try await bench.evaluate(time) }
+        #expect(stored.count == 1 && bench.state.rules[0].health == .failed)
+        #expect((bench.state.rules[0].written == stored) == !isTemporary)
+    }
+
+    @Test func `a rule recovers after its markers are refused permanently`() async throws {
+        var bench = try Bench(up: "1x9", "  - {record: a, expr: up}\n")
+        _ = try await bench.evaluate(0)
+        bench.state.rules[0].written = [["__name__": "a", "n": "1"], ["__name__": "a", "n": "2"]]
+        bench.writer = LimitedWriter(tenant: bench.tenant, maximumCount: 1)
+        _ = try await bench.evaluate(1)
+        #expect(bench.state.rules[0].health == .failed)
+        _ = try await bench.evaluate(2)
+        #expect(bench.state.rules[0].health == .good && bench.state.rules[0].written.count == 1)
+    }
+
+    @Test(arguments: [false, true])
+    func `the markers of a removed rule are kept only after a temporary error`(
+        isTemporary: Bool
+    ) async throws {
+        var bench = try Bench(up: "1x9", "  - {record: a, expr: up}\n")
+        _ = try await bench.evaluate(0)
+        bench.group.rules.removeFirst()
+        bench.writer = LimitedWriter(
+            tenant: bench.tenant,
+            maximumCount: 0,
+            isTemporary: isTemporary
+        )
+        _ = try await bench.evaluate(1)
+        #expect(bench.state.abandoned.count == (isTemporary ? 1 : 0))
     }
 
     @Test func `the limit of the tenant holds if the group has none or a greater one`() async throws

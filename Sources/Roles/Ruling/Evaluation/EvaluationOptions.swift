@@ -24,6 +24,8 @@ package struct EvaluationOptions: Sendable {
     package var hasSeveralTenants = false
     /// The memory claim that is charged for the group's alerts and series; nil if their memory is not limited.
     var memory: MemoryClaim?
+    /// Receives the error if the staleness markers of removed rules are refused permanently, and therefore dropped.
+    var reportDroppedMarkers: (@Sendable (any Error) -> Void)?
     /// The namespace of the group.
     ///
     /// If two service level objectives have the same name, the namespace keeps their series apart.

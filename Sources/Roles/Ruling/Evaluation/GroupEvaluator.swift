@@ -118,7 +118,7 @@ package struct GroupEvaluator: Sendable {
             notifications += settings.notifications(due, of: rule, in: group, tenant, at: time)
         }
         if notifications.contains(where: \.isResolved) { keepFiring(&state, &notifications) }
-        await endAbandoned(&state, of: tenant, at: slot - offset)
+        await endAbandoned(&state, of: tenant, at: slot - offset, options)
         let past = objective?.past(at: slot - offset)
         // If the past event counts of the group's service level objective do not fit in memory, drop them. Each
         // evaluation then computes them again.
@@ -163,7 +163,8 @@ package struct GroupEvaluator: Sendable {
     private func endAbandoned(
         _ state: inout GroupState,
         of tenant: TenantID,
-        at time: Int64
+        at time: Int64,
+        _ options: EvaluationOptions
     ) async {
         guard !state.abandoned.isEmpty else { return }
         let continued = Set(state.rules.flatMap(\.written))
@@ -173,7 +174,10 @@ package struct GroupEvaluator: Sendable {
             if !markers.isEmpty { _ = try await writer.write(markers, of: tenant) }
             state.abandoned = []
         } catch {
-            // Ignore the error: the series stay in `abandoned`, so the next evaluation tries again.
+            // After any other error, the series stay in `abandoned`, so the next evaluation tries again.
+            guard error.isPermanentRefusal else { return }
+            state.abandoned = []
+            options.reportDroppedMarkers?(error)
         }
     }
 }
@@ -183,6 +187,11 @@ package struct EvaluationPostponed: Error, CustomStringConvertible {
     package var description: String
 
     package init(_ cause: any Error) { description = "\(cause)" }
+}
+
+extension Error {
+    /// Whether this error of a write says that nothing was stored, and that a retry cannot succeed.
+    var isPermanentRefusal: Bool { (self as? any RetryableError)?.isTemporary == false }
 }
 
 extension SampledSeries {

@@ -87,6 +87,7 @@ struct RuleEvaluation {
     ) async throws(EvaluationPostponed) -> String {
         let current = Set(series.map(\.labels))
         let ended = state.written.filter { !current.contains($0) }
+        var isResultWritten = false
         do {
             var answer = SampleWriteAnswer(writtenCount: 0)
             if !series.isEmpty, let objective {
@@ -99,6 +100,7 @@ struct RuleEvaluation {
             } else if !series.isEmpty {
                 answer = try await context.writer.write(series, of: tenant)
             }
+            isResultWritten = true
             // Refused staleness markers are ignored: they are expected if another rule now writes the series.
             let markers = ended.map { SampledSeries(endOf: $0, at: sampleTime) }
             if !markers.isEmpty { _ = try await context.writer.write(markers, of: tenant) }
@@ -106,9 +108,15 @@ struct RuleEvaluation {
             let expected = options.mayBeRepeated ? answer.conflictCount : 0
             return answer.refusedCount > expected ? answer.message ?? "samples were refused" : ""
         } catch {
-            // Some series may have been stored despite the error, so remember all of them. The next evaluation writes
-            // staleness markers for any that are not in its result.
-            state.written = series.map(\.labels) + ended
+            // If the result itself is refused permanently, none of it is stored, so `written` stays as it is.
+            if !error.isPermanentRefusal {
+                // Some series may have been stored despite the error, so remember all of them. The next evaluation
+                // writes staleness markers for any that are not in its result.
+                state.written = series.map(\.labels) + ended
+            } else if isResultWritten {
+                // Drop the markers, because a retry would fail too. Their series end after the lookback period.
+                state.written = series.map(\.labels)
+            }
             return try fail(with: error, &state)
         }
     }

@@ -146,6 +146,8 @@ extension Ruler {
             claims[due.key] = claim
             return claim
         }
+        let key = due.key
+        options.reportDroppedMarkers = { error in self.logDroppedMarkers(of: key, error) }
         options.namespace = due.key.namespace
         options.isCatchUp = slot != due.times.last
         options.isFallingBehind = due.isFallingBehind

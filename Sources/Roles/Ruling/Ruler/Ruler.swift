@@ -326,6 +326,14 @@ package final class Ruler: Sendable {
         }
     }
 
+    /// Warns that the series of a removed rule or group get no staleness markers, and end after the lookback period.
+    func logDroppedMarkers(of key: RuleGroupKey, _ error: any Error) {
+        logger.warning(
+            "the staleness markers of removed rules are dropped",
+            metadata: key.metadata(error)
+        )
+    }
+
     /// - Parameter continued: The series that other groups of the tenant write.
     private func end(_ group: RemovedGroup, except continued: Set<Labels>) async throws {
         let key = group.key
@@ -334,7 +342,12 @@ package final class Ruler: Sendable {
         let writer = LeasedWriter(writer: evaluator.writer) { self.mayWrite(group.partition) }
         // A deleted tenant gets no staleness markers, because they would recreate its series.
         if !markers.isEmpty, await !isDeleted(key.tenant, since: group.state) {
-            _ = try await writer.write(markers, of: key.tenant)
+            do {
+                _ = try await writer.write(markers, of: key.tenant)
+            } catch {
+                guard error.isPermanentRefusal else { throw error }
+                logDroppedMarkers(of: key, error)
+            }
         }
         guard !queue.withLock({ $0.isInForce(key) }) else { return }
         try await store.removeRuleState(of: key, under: group.partition.lease)

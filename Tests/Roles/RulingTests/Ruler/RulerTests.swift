@@ -17,9 +17,12 @@ import Testing
     /// A tenant whose data and store can be away.
     private final class Tenant: ExpressionEvaluator, SampleWriter {
         struct Away: RetryableError { let isTemporary = true }
+        struct Blocked: RetryableError { let isTemporary = false }
 
         let memory = MemoryTenant()
         let isAway = Mutex(false)
+        /// Whether all writes are refused permanently.
+        let isBlocked = Mutex(false)
         /// Expressions with this text are not answered, and neither are writes of this metric.
         let unavailable = Mutex<String?>(nil)
         let newest = Mutex<Int64?>(nil)
@@ -58,6 +61,7 @@ import Testing
             _ series: [SampledSeries],
             of tenant: TenantID
         ) async throws -> SampleWriteAnswer {
+            if isBlocked.withLock({ $0 }) { throw Blocked() }
             if unavailable.withLock({ $0 }) == series.first?.labels.name { throw Away() }
             return try await memory.write(series, of: tenant)
         }
@@ -545,6 +549,21 @@ import Testing
             }
             #expect(tenant.isEnded("gone") && !tenant.isEnded("kept"))
             #expect(try await store.ruleStates(of: nil).map(\.key.name) == ["new"])
+        }
+    }
+
+    @Test func `a removed group ends although its markers are refused permanently`() async throws {
+        try await withStore { store in
+            let (tenant, sink, start) = (Tenant(), RecordingSink(), 1000 * Self.minute)
+            let rules = try groups("  - {alert: A, expr: vector(1)}\n")
+            let ruler = try await ruler(tenant, store, rules, at: start, sink: sink)
+            await evaluateDue(ruler, at: start + Self.minute)
+            #expect(sink.take().map(\.isResolved) == [false])
+            tenant.isBlocked.withLock { $0 = true }
+            ruler.replaceGroups([:], at: start + Self.minute)
+            await ruler.endRemovedGroups(at: start + 5 * Self.minute)
+            #expect(sink.take().map(\.isResolved) == [true])
+            #expect(try await store.ruleStates(of: nil).isEmpty)
         }
     }
 
