@@ -36,6 +36,10 @@ package struct TransportSettings: Sendable, Equatable {
     package var maximumConcurrentWrites = 64
     /// Maximum number of calls of one connection at the same time.
     package var maximumConcurrentCalls = 256
+    /// The number of calls after which a client replaces its connection.
+    ///
+    /// Each call uses up one of the 2^30 stream IDs of a client, and SwiftNIO traps when they run out.
+    var callsPerConnection = 1 << 29
     /// Maximum number of connections that a server has open; further clients wait.
     package var maximumConnections = Int.max
     /// The timeout for connecting to one address; the same timeout then applies to the server's first response.

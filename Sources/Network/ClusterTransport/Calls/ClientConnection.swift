@@ -12,7 +12,10 @@ final class ClientConnection: Sendable {
         var channel: (any Channel)?
         var streams: NIOHTTP2Handler.AsyncStreamMultiplexer<Void>?
         var isReady = false
+        /// The number of running calls.
         var callCount = 0
+        /// The number of calls that have begun since the connection was opened.
+        var begunCount = 0
         /// Why no more calls can begin; nil if they can.
         var cause: String?
     }
@@ -71,12 +74,16 @@ final class ClientConnection: Sendable {
         timeout: Duration?,
         _ body: (RPCCall) async throws -> Result
     ) async throws -> Result {
-        let (streams, loop) = state.withLock { state in
+        let (streams, loop, begunCount) = state.withLock { state in
             state.callCount += state.cause == nil ? 1 : 0
-            return (state.cause == nil ? state.streams : nil, state.channel?.eventLoop)
+            state.begunCount += 1
+            return (
+                state.cause == nil ? state.streams : nil, state.channel?.eventLoop, state.begunCount
+            )
         }
         guard let streams else { throw Self.unprocessed("the connection has ended") }
         defer { endCall() }
+        if begunCount >= settings.callsPerConnection { retire(cause: "it has few stream IDs left") }
         let call = try await withTaskExecutorPreference(loop.map(LoopExecutor.init)) {
             let call = try await begin(headers, message, timeout, on: streams)
             guard message != nil else { return call }
