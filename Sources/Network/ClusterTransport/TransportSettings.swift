@@ -70,6 +70,10 @@ package struct TransportSettings: Sendable, Equatable {
     /// sender of any larger message has to wait for the receiver.
     static let frameSize = 1 << 20
     static let windowSize = 8 << 20
+    /// The number of calls that a client may cancel in a second without losing its connection.
+    private static let maximumResetsPerSecond = 8192
+    /// The number of cancelled calls whose late frames are ignored.
+    private static let rememberedResets = 2048
 
     /// A buffer allocator that lets one socket read hold a whole frame, which avoids assembling it from many buffers.
     static var receiving: some RecvByteBufferAllocator {
@@ -91,6 +95,12 @@ package struct TransportSettings: Sendable, Equatable {
         ]
         configuration.connection.targetWindowSize = Self.windowSize
         configuration.stream.targetWindowSize = window
+        // Queriers routinely cancel their reads from the slowest replica, and each cancellation resets a stream. By
+        // default, SwiftNIO closes the connection after 200 resets in 30 s. It also closes the connection if a frame
+        // arrives for a reset stream that is not among the last 32.
+        configuration.stream.streamResetFrameRateLimit.maximumCount = Self.maximumResetsPerSecond
+        configuration.stream.streamResetFrameRateLimit.windowLength = .seconds(1)
+        configuration.connection.maximumRecentlyResetStreams = Self.rememberedResets
         return configuration
     }
 }

@@ -52,6 +52,40 @@ import Testing
         }
     }
 
+    /// - Parameter answers: Whether the server answers the reads, so that responses arrive after their cancellation.
+    @Test(arguments: [false, true])
+    func `many cancelled reads do not break the connection`(answers: Bool) async throws {
+        let (written, read, gate) = (Event(), Event(), Gate())
+        let ingester = FakeIngester(
+            write: { _ in
+                written.signal()
+                await gate.wait()
+                return WriteAnswer()
+            },
+            select: { _ in
+                read.signal()
+                if !answers { try await hangUntilCancelled() }
+                return []
+            }
+        )
+        try await Loopback.withPair(ingester) { client, _ in
+            // This write stays pending on the connection, so it fails if the connection is closed.
+            let write = Task { try await client.write(.steady(tenant: .anonymous, rows: 1)) }
+            await written.wait()
+            for _ in 0..<8 {
+                await withTaskGroup(of: Void.self) { group in
+                    for _ in 0..<100 {
+                        group.addTask { _ = try? await client.select(.everything(of: .anonymous)) }
+                    }
+                    for _ in 0..<(answers ? 1 : 100) { await read.wait() }
+                    group.cancelAll()
+                }
+            }
+            gate.open()
+            _ = try await write.value
+        }
+    }
+
     @Test func `a cancelled write ends at once and others on the stream go on`() async throws {
         let started = Event()
         let gate = Gate()
