@@ -87,6 +87,43 @@ import Testing
         #expect(count(small, of: other) == 1000)
     }
 
+    @Test func `a departed tenant gives its room back, and a live one keeps its series`()
+        async throws
+    {
+        let cluster = TestCluster(ingesters: 1, replicationFactor: 1)
+        let known = cluster.distributor.known
+        let departed = TenantSeed(try TenantID("other"))
+        let (old, live) = (Self.series(0..<8000), Self.series(10_000..<14_000))
+        func count(_ series: [Fingerprint], of tenant: TenantSeed) -> Int {
+            series.count { known.mask(of: $0, tenant: tenant, salt: 0) != 0 }
+        }
+        known.note(old, sentTo: 1, tenant: departed, salt: 0)
+        known.note(live[..<100], sentTo: 1, tenant: seed, salt: 0)
+        #expect(count(live, of: seed) == 100)
+        // The first request starts a sweep.
+        _ = try await cluster.push(TestCluster.request(series: 0..<1))
+        #expect(count(live, of: seed) == 100)
+        #expect(count(old, of: departed) == 0)
+        known.note(live, sentTo: 1, tenant: seed, salt: 0)
+        #expect(count(live, of: seed) == 4000)
+    }
+
+    @Test(arguments: [(held: 400, kept: 400), (held: 600, kept: 0)])
+    func `unused series are swept only after a while, and only if room is short`(
+        held: Int,
+        kept: Int
+    ) {
+        let known = KnownSeries(maximumSeries: 1000)
+        let series = Self.series(0..<held)
+        known.sweepIfDue(at: TestCluster.now)
+        known.note(series, sentTo: 1, tenant: seed, salt: 0)
+        known.sweepIfDue(at: TestCluster.now + 599_999)
+        #expect(known.mask(of: series[held - 1], tenant: seed, salt: 0) != 0)
+        known.sweepIfDue(at: TestCluster.now + 600_000)
+        let found = series.count { known.mask(of: $0, tenant: seed, salt: 0) != 0 }
+        #expect(found == kept)
+    }
+
     private static func series(_ numbers: Range<Int>) -> [Fingerprint] {
         numbers.map { number in
             var generator = SeededGenerator(seed: UInt64(number))

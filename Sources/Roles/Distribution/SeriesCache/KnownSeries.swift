@@ -27,6 +27,9 @@ final class KnownSeries: Sendable {
     ///   takes 21 to 43 bytes.
     init(maximumSeries: Int) { memory = StripedSeriesCache(maximumEntries: maximumSeries) }
 
+    /// Frees the room of tenants that have stopped sending; see ``StripedSeriesCache/sweepIfDue(at:)``.
+    func sweepIfDue(at now: Int64) { memory.sweepIfDue(at: now) }
+
     /// Writes the slot mask of each series into `masks`; the mask is 0 if the series is not in the cache.
     ///
     /// - Parameter salt: Entries that were made with another salt are ignored.

@@ -17,6 +17,8 @@ struct SeriesCache<Value: RememberedValue> {
     private var old = SeriesTable<Value>()
     /// The maximum number of entries in each generation.
     var maximumEntries = Int.max
+    /// The number of series that were looked up since the last sweep.
+    private var lookupCount = 0
 
     /// The number of entries in both generations together.
     var count: Int { young.count + old.count }
@@ -25,6 +27,7 @@ struct SeriesCache<Value: RememberedValue> {
     ///
     /// - Parameter salt: Entries that were made with another salt are ignored.
     mutating func find(_ fingerprints: [Fingerprint], salt: UInt64, into values: inout [Value]) {
+        lookupCount += fingerprints.count
         values.removeAll(keepingCapacity: true)
         young.find(fingerprints, salt: salt, into: &values)
         guard old.count > 0 else { return }
@@ -42,6 +45,15 @@ struct SeriesCache<Value: RememberedValue> {
     /// Merges a value into the cached value of a series.
     mutating func note(_ fingerprint: Fingerprint, salt: UInt64, _ value: Value) {
         insert(fingerprint.low ^ salt, value)
+    }
+
+    /// Empties the cache if `needsRoom` is true and there were fewer lookups since the last sweep than half its entries.
+    mutating func sweep(needsRoom: Bool) {
+        if needsRoom, 2 * lookupCount < count {
+            young = SeriesTable()
+            old = SeriesTable()
+        }
+        lookupCount = 0
     }
 
     private mutating func insert(_ key: UInt64, _ value: Value) {

@@ -12,6 +12,8 @@ extension Distributor {
         limits: WriteLimits,
         admission: Admission = .byElection
     ) throws(PushError) -> PreparedWrite {
+        known.sweepIfDue(at: now)
+        relabeled.sweepIfDue(at: now)
         var preparation = WritePreparation(
             tenant: tenant,
             limits: limits,

@@ -20,6 +20,9 @@ final class RelabelCache: Sendable {
     ///   takes 32 to 64 bytes.
     init(maximumSeries: Int) { memory = StripedSeriesCache(maximumEntries: maximumSeries) }
 
+    /// Frees the room of tenants that have stopped sending; see ``StripedSeriesCache/sweepIfDue(at:)``.
+    func sweepIfDue(at now: Int64) { memory.sweepIfDue(at: now) }
+
     /// The result for each series; nil if it is not known.
     ///
     /// - Parameters:
