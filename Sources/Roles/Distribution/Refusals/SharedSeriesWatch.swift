@@ -82,6 +82,8 @@ final class SharedSeriesWatch: Sendable {
     /// A sender that sends several totals still counts as a short-lived job if they all fall within this many
     /// milliseconds.
     private static let jobTime: Int64 = 30_000
+    /// A timestamp that is more than this many milliseconds ahead of the clock is taken to be wrong.
+    private static let futureTime: Int64 = 600_000
     /// How long a finding is shown, in milliseconds.
     private static let shownTime: Int64 = 900_000
     /// The milliseconds between two comparisons of a series.
@@ -101,7 +103,11 @@ final class SharedSeriesWatch: Sendable {
         let seed = TenantSeed(tenant)
         let key = Fingerprint(seed: seed, labels: sample.labels)
         let entry = histories[key]
-        let known = entry?.current
+        // Start a new history if the last sample lies far in the future, because it would hide all correct samples.
+        let horizon = now + Self.futureTime
+        let known = (entry?.current).flatMap { (history: History) -> History? in
+            history.last.time > horizon && sample.time <= horizon ? nil : history
+        }
         // Ignore older samples, which may be retries from a sender that has been replaced.
         guard sample.time >= known?.last.time ?? .min else { return nil }
         var span = SenderSpan(sample, series: key, seed)

@@ -33,6 +33,17 @@ import Testing
         )
     }
 
+    @Test func `a sample from the future does not hide later senders`() {
+        let node = TestNode()
+        let distributor = Distributor(settings: node.distribution, ring: node)
+        let samples = [
+            Self.sample(of: "h0", at: 86_400), Self.sample(of: "h0", at: 0),
+            Self.sample(of: "h1", at: 1), Self.sample(of: "h0", at: 2),
+        ]
+        let warnings = samples.map { distributor.check([$0], of: .anonymous, at: TestNode.now) }
+        #expect(warnings.map { $0?.contains("host.name") } == [nil, nil, nil, true])
+    }
+
     @Test(arguments: [0, 2] as [Int64])
     func `short jobs that share a series are told to send deltas`(delay: Int64) {
         let node = TestNode()
