@@ -154,6 +154,10 @@ public final class DistributionMetrics: Sendable {
 
     func record(haClusters count: Int) { elections.clusters.record(count) }
 
+    func removeHACounters(unless isKnown: (HAClusterID) -> Bool) {
+        elections.removeCounters(unless: isKnown)
+    }
+
     func count(_ error: PushError) { requests[error.metricLabel]?.increment() }
 
     func countStoredReplica() { replicaWritesStored.increment() }

@@ -29,7 +29,11 @@ final class CountingFactory: MetricsFactory {
         NOOPMetricsHandler.instance
     }
 
-    func destroyCounter(_ handler: any CounterHandler) {}
+    func destroyCounter(_ handler: any CounterHandler) {
+        guard let destroyed = handler as? CountingHandler else { return }
+        counters.withLock { counters in counters = counters.filter { $0.value !== destroyed } }
+    }
+
     func destroyRecorder(_ handler: any RecorderHandler) {}
     func destroyTimer(_ handler: any TimerHandler) {}
 }

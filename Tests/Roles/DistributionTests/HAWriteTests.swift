@@ -304,6 +304,21 @@ import Testing
         #expect(try await replicas.push(new, at: later).samplesWritten == 3)
     }
 
+    @Test func `a forgotten cluster loses its counter, and a live one keeps it`() async throws {
+        let replicas = HAReplicas()
+        for (name, time) in [("eu", start), ("us", start + 1_800_000)] {
+            for replica in ["a", "b"] {
+                let scrape = HAReplicas.scrape(by: replica, at: time, cluster: name)
+                try await replicas.push(scrape, at: time)
+            }
+        }
+        let deduped = "engram_distributor_deduped_samples_total"
+        #expect(replicas.metrics.count(deduped, "tenant=anonymous", "cluster=eu") == 3)
+        try await replicas.tend(at: start + 1_800_001, polling: true)
+        #expect(replicas.metrics.count(deduped, "tenant=anonymous", "cluster=eu") == nil)
+        #expect(replicas.metrics.count(deduped, "tenant=anonymous", "cluster=us") == 3)
+    }
+
     @Test func `clusters above the limit are refused with the limit`() async throws {
         let replicas = HAReplicas(maximumClusters: 2)
         for name in ["one", "two"] {

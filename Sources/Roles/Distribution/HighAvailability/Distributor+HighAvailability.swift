@@ -55,6 +55,7 @@ extension Distributor {
         guard let tracker else { return [] }
         let rows = try await tracker.store.haElections(changedWithin: span)
         tracker.adopt(rows, areAll: span == nil, at: now)
+        if span == nil { metrics.removeHACounters(unless: { tracker.knows($0) }) }
         metrics.record(haClusters: tracker.clusterCount)
         return rows
     }

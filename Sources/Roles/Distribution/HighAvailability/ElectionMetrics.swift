@@ -19,6 +19,8 @@ final class ElectionMetrics: Sendable {
     ///
     /// All further clusters share one counter, so that invented names cost no memory.
     private static let maximumClusters = 10_000
+    /// The maximum number of counters that one call removes, because the registry searches all its series for each.
+    private static let maximumRemovals = 100
 
     private let factory: any MetricsFactory
     private let deduplicated = Mutex<[HAClusterID: Counter]>([:])
@@ -95,6 +97,17 @@ final class ElectionMetrics: Sendable {
             return new
         }
         counter.increment(by: count)
+    }
+
+    /// Removes the counters of HA clusters that are no longer known, which makes room for those of new clusters.
+    func removeCounters(unless isKnown: (HAClusterID) -> Bool) {
+        let counted = deduplicated.withLock { Array($0.keys) }
+        for cluster in counted.filter({ !isKnown($0) }).prefix(Self.maximumRemovals) {
+            // Destroy the counter under the lock, so that a returning cluster cannot get the series that is removed.
+            deduplicated.withLock { counters in
+                if let counter = counters.removeValue(forKey: cluster) { counter.destroy() }
+            }
+        }
     }
 
     private static func counter(

@@ -300,6 +300,8 @@ public final class HATracker: Sendable {
 
     var clusterCount: Int { state.withLock { $0.clusters.count } }
 
+    func knows(_ id: HAClusterID) -> Bool { state.withLock { $0.clusters[id] != nil } }
+
     // MARK: Under the lock
 
     private func add(_ id: HAClusterID, to state: inout State) {
