@@ -18,6 +18,11 @@ final class TenantHead: Sendable {
 
     private static let count = Atomic(0)
 
+    /// How far the clock may step back, in milliseconds, before the recorded progress of flushes is distrusted.
+    ///
+    /// Clocks may be wrong by five seconds in either direction.
+    static let clockTolerance: Int64 = 10_000
+
     /// Everything that the lock protects.
     struct State: ~Copyable {
         var head: Head
@@ -55,6 +60,8 @@ final class TenantHead: Sendable {
         /// The changes to the samples; changes during a replay are not recorded, because nothing reads the head then.
         var changes = SampleChanges()
         /// All samples that were received before this time are in blocks; milliseconds since the Unix epoch.
+        ///
+        /// It is `Int64.min` if no such time is known.
         var storedThrough: Int64
         var arrivals = ArrivalTimes()
         /// The uptime at which flushed samples last left memory, in milliseconds.
@@ -70,6 +77,17 @@ final class TenantHead: Sendable {
         var holdsNothing: Bool {
             head.seriesCount == 0 && pendingCuts.isEmpty
                 && exemplars.oldestSegmentNeeded == nil && metadata.count == 0
+        }
+
+        /// Forgets the progress of flushes that is ahead of the clock, as it is after a clock was corrected.
+        ///
+        /// Otherwise no window would be due, and new samples would count as stored, until the clock has caught up. The
+        /// next complete flush determines the progress again.
+        mutating func forgetProgress(aheadOf now: Int64) {
+            let latest = now + TenantHead.clockTolerance
+            schedule.forgetCut(after: latest)
+            arrivals.forget(after: latest)
+            if storedThrough > latest { storedThrough = .min }
         }
     }
 

@@ -24,4 +24,10 @@ struct ArrivalTimes {
         cutThrough = max(cutThrough, looks[index].at)
         looks.removeFirst(index + 1)
     }
+
+    /// Forgets the observations that were made after `time`.
+    mutating func forget(after time: Int64) {
+        if cutThrough > time { cutThrough = .min }
+        looks.removeAll { $0.at > time }
+    }
 }

@@ -22,6 +22,11 @@ struct FlushSchedule {
 
     mutating func cut(before end: Int64) { cutBefore = max(cutBefore, end) }
 
+    /// Makes the windows due again if the last cut ended after `time`.
+    mutating func forgetCut(after time: Int64) {
+        if cutBefore > time { cutBefore = .min }
+    }
+
     /// The delay of a tenant's flushes, from 0 up to `spread`.
     ///
     /// The delay depends only on the tenant, so all ingesters flush a tenant at about the same time. This matters

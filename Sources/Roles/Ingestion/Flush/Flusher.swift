@@ -136,6 +136,7 @@ struct Flusher: Sendable {
             state.exemplars.setLimit(
                 limits.limits(for: tenant.tenant).exemplars(with: heads.ringShare.withLock { $0 })
             )
+            state.forgetProgress(aheadOf: now)
             if isReplayed { state.arrivals.look(windowEnd: state.head.newestWindowEnd, at: now) }
             guard let end = end(state, now) else { return nil }
             state.arrivals.cut(before: end)

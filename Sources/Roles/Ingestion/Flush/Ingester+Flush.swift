@@ -29,8 +29,11 @@ extension Ingester {
         // Read the time before listing the heads. If a head is created too late to be listed, all its samples arrive
         // after this time.
         let now = now()
-        let oldest = heads.unordered.map { $0.state.withReadLock { $0.storedThrough } }.min() ?? now
-        guard oldest > .min else { return nil }
+        let times = heads.unordered.map { $0.state.withReadLock { $0.storedThrough } }
+        let (oldest, newest) = (times.min() ?? now, times.max() ?? now)
+        // A time in the future was recorded before the clock was set back. It says nothing about the samples that have
+        // arrived since then.
+        guard oldest > .min, newest <= now + TenantHead.clockTolerance else { return nil }
         let (age, overflows) = now.subtractingReportingOverflow(oldest)
         return overflows ? nil : max(0, age)
     }

@@ -97,6 +97,44 @@ import WriteAheadLog
         #expect(ingester.unstoredAge == Fixture.flushDelay + 20_000)
     }
 
+    @Test func `windows are flushed again after a clock that jumped ahead is corrected`()
+        async throws
+    {
+        let fixture = Fixture()
+        let ingester = fixture.ingester
+        let ahead = start + 100 * Fixture.window
+        _ = try await ingester.write(WriteBatch(tenant, Fixture.labels(1), [(start, 1)]))
+        fixture.clock.setWallClock(ahead)
+        // This sample keeps the head in memory.
+        _ = try await ingester.write(WriteBatch(tenant, Fixture.labels(2), [(ahead, 1)]))
+        #expect(await ingester.flushDue().samples == 1)
+        #expect(await ingester.flushAll().samples == 1)
+
+        fixture.clock.setWallClock(start + 60_000)
+        _ = try await ingester.write(WriteBatch(tenant, Fixture.labels(1), [(start + 60_000, 1)]))
+        #expect(ingester.unstoredAge == nil)
+        fixture.clock.setWallClock(start + 120_000)
+        #expect(await ingester.flushDue().samples == 0)
+        let age = try #require(ingester.unstoredAge)
+        #expect(age >= 60_000 && age < 2 * Fixture.window)
+        fixture.clock.setWallClock(start + Fixture.window + Fixture.flushDelay)
+        #expect(await ingester.flushDue().samples == 1)
+    }
+
+    @Test func `stored samples still count as stored after a small step back of the clock`()
+        async throws
+    {
+        let fixture = Fixture()
+        let ingester = fixture.ingester
+        _ = try await ingester.write(WriteBatch(tenant, Fixture.labels(1), [(start, 1)]))
+        fixture.clock.setWallClock(start + 60_000)
+        _ = await ingester.flushAll()
+        fixture.clock.setWallClock(start + 55_000)
+        #expect(ingester.unstoredAge == 0)
+        _ = await ingester.flushDue()
+        #expect(ingester.unstoredAge == 0)
+    }
+
     @Test func `if memory is short the oldest samples of the largest tenant are stored early`()
         async throws
     {
