@@ -45,6 +45,12 @@ extension Head {
             && (!flags.contains(.others) || others[number]?.isEmpty != false)
     }
 
+    /// Whether ``compactSeries(moved:)`` would free records now.
+    package var canCompactSeries: Bool {
+        !isCutting && cuts.isEmpty && records.count > records.pageCapacity
+            && freeNumbers.count >= records.count / 3
+    }
+
     /// Renumbers the series without gaps and frees the unused records, if at least a third of the records are unused.
     ///
     /// Does nothing while a cut is pending or being freed, because a cut lists its series by number. References to series
@@ -54,10 +60,8 @@ extension Head {
     package mutating func compactSeries(
         moved: (_ old: SeriesReference, _ new: SeriesReference) -> Void = { _, _ in }
     ) {
+        guard canCompactSeries else { return }
         let count = seriesCount
-        guard !isCutting, cuts.isEmpty, records.count > records.pageCapacity,
-            freeNumbers.count >= records.count / 3
-        else { return }
         var gaps = freeNumbers.filter { $0 < count }
         for number in UInt32(count)..<UInt32(records.count)
         where records[number].pointee.flags.contains(.live) {

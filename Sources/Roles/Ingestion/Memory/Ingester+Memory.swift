@@ -15,9 +15,10 @@ extension Ingester {
 
     /// Compares the memory of all heads with `IngestionSettings.maximumMemory`; call it about once a second.
     ///
-    /// Above 80% of the limit, the oldest samples of the largest tenants are flushed before their window ends. If that
-    /// is not enough, these tenants' series without samples are removed from memory too. From 90%, tenants that use
-    /// more than their share cannot add series, and at the limit they cannot write at all.
+    /// Above 80% of the limit, the records of series that have left memory are freed. If that is not enough, the oldest
+    /// samples of the largest tenants are flushed before their window ends. If memory is still short, these tenants'
+    /// series without samples are removed from memory too. From 90%, tenants that use more than their share cannot add
+    /// series, and at the limit they cannot write at all.
     ///
     /// - Returns: The report of the flush; nil if no flush was needed.
     public func watchMemory() async -> FlushReport? {
@@ -26,6 +27,11 @@ extension Ingester {
         // Do nothing during a replay, because removing series would invalidate the series numbers that the replay uses.
         // The replay calls `relieveReplay` itself at points where series can safely be removed.
         guard isHigh, life.takesReads, relief.withLock({ $0.isDue(at: now()) }) else {
+            return nil
+        }
+        await freeUnusedRecords()
+        guard measureMemory() > marks.highMark else {
+            relief.withLock { $0.noteSuccess() }
             return nil
         }
         let report = await relieveMemory()
@@ -73,6 +79,14 @@ extension Ingester {
         let total = all.reduce(0) { $0 + $1.measure() }
         metrics.memory.record(total)
         return total
+    }
+
+    /// Frees the records that idle series have left behind, in the heads that have many of them.
+    private func freeUnusedRecords() async {
+        for tenant in heads.all where tenant.state.withReadLock({ $0.head.canCompactSeries }) {
+            // A removal that selects no series only renumbers the series and frees the unused records.
+            await removeEmptySeries(of: tenant) { _, _ in false }
+        }
     }
 
     /// The tenants that have to give memory back.

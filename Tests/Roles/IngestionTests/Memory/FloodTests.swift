@@ -92,6 +92,36 @@ import WriteAheadLog
         #expect(try await flood(fixture, from: end) > end + end / 2)
     }
 
+    @Test func `the records of a past flood cause no early flush`() async throws {
+        let fixture = Fixture { $0.maximumMemory = Self.limit }
+        let end = try await flood(fixture)
+        _ = await fixture.ingester.flushAll()
+        let now = start + 3 * Fixture.window
+        fixture.clock.setWallClock(now)
+        // These series have the highest numbers. All others are idle, and the flush removes them.
+        let survivors = end - 10..<end
+        _ = try await fixture.ingester.write(Self.batch(flooding, survivors, at: now))
+        _ = await fixture.ingester.flushDue()
+        let head = try #require(fixture.ingester.heads.existing(flooding))
+        head.measure()
+        let other = try Fixture.tenant("other")
+        var next = 0
+        while fixture.ingester.memorySize <= Self.limit / 5 * 4 {
+            _ = try await fixture.ingester.write(Self.batch(other, next..<next + 50, at: now))
+            next += 50
+        }
+        #expect(await fixture.ingester.watchMemory() == nil)
+        #expect(head.state.withReadLock { $0.head.seriesNumbers } == 0..<10)
+
+        _ = try await fixture.ingester.write(Self.batch(flooding, survivors, at: now + 1))
+        let expected = try await SampleSet.memory(of: fixture.ingester, [flooding])
+        #expect(expected.count == 20)
+        let restarted = Fixture.restarted(after: fixture.log.journal.events)
+        try restarted.recover()
+        restarted.ingester.setLife(.active)
+        #expect(try await SampleSet.memory(of: restarted.ingester, [flooding]) == expected)
+    }
+
     @Test(arguments: [false, true])
     func `a replay removes the same series, so that memory stays bounded`(
         hasCheckpoints: Bool
