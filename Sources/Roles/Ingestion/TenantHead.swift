@@ -69,7 +69,7 @@ final class TenantHead: Sendable {
 
         /// The approximate size in memory, in bytes.
         var approximateSize: Int {
-            head.statistics.approximateBytes + exemplars.size + metadata.size + 12
+            head.statistics.approximateBytes + exemplars.size + metadata.size + changes.size + 12
                 * loggedTwice.capacity
         }
 

@@ -1,5 +1,6 @@
 import ClusterInterface
 import MetricsModel
+import Synchronization
 import TestSupport
 import Testing
 
@@ -64,6 +65,18 @@ import Testing
         await #expect(throws: IngesterError.self) {
             try await fixture.ingester.changes(of: tenant, in: .all)
         }
+    }
+
+    @Test func `the slots count towards the memory of the head`() throws {
+        let fixture = Fixture()
+        let head = try fixture.ingester.heads.head(of: tenant)
+        let before = fixture.ingester.memorySize
+        head.state.withLock { state in
+            for number in 0..<Int64(SampleChanges.maximumCount) {
+                _ = state.changes.note(number * slot, number: 1)
+            }
+        }
+        #expect(fixture.ingester.memorySize - before >= SampleChanges.maximumCount * 16)
     }
 
     @Test func `the oldest of many slots become one, and no change is lost`() {

@@ -15,6 +15,11 @@ struct SampleChanges {
     /// The end of the first slot; that slot covers all timestamps before this time.
     private var firstEnd = slot(of: .min).end
 
+    /// The approximate size in memory, in bytes.
+    ///
+    /// An entry takes 16 bytes, and a dictionary fills at most three quarters of its table.
+    var size: Int { numbers.capacity * 16 * 4 / 3 }
+
     /// Records a change to a sample with this timestamp.
     ///
     /// - Parameter number: The number of the change, which must not be lower than that of any earlier change.
