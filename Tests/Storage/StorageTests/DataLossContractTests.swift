@@ -98,9 +98,9 @@ import Testing
     ) async throws {
         try await kind.withStore { store in
             try await store.begin(SingleLog(id: "1"), isDamaged: false, at: 100)
-            try await store.note(SingleLog(id: "1", storedThrough: 200), closedAt: 200)
+            try await store.note(SingleLog(id: "1", storedThrough: 200), isClosed: true, at: 200)
             try await store.begin(SingleLog(id: "2"), isDamaged: false, at: 300)
-            try await store.note(SingleLog(id: "2", storedThrough: 350), closedAt: nil)
+            try await store.note(SingleLog(id: "2", storedThrough: 350), isClosed: false, at: 360)
             try await store.begin(SingleLog(id: "2"), isDamaged: false, at: 400)
             #expect(try await store.allLosses().isEmpty)
             try await store.begin(SingleLog(id: "3"), isDamaged: false, at: 500)
@@ -111,11 +111,27 @@ import Testing
     }
 
     @Test(arguments: StoreKind.available)
+    func `a clock that had jumped ahead hides no lost log`(kind: StoreKind) async throws {
+        try await kind.withStore { store in
+            try await store.begin(SingleLog(id: "1"), isDamaged: false, at: 100)
+            for (stored, now): (Int64, Int64) in [(9000, 9000), (200, 300), (150, 310)] {
+                try await store.note(
+                    SingleLog(id: "1", storedThrough: stored),
+                    isClosed: false,
+                    at: now
+                )
+            }
+            try await store.begin(SingleLog(id: "2"), isDamaged: false, at: 400)
+            #expect(try await store.allLosses().map(\.range) == [loss(200, 400).range])
+        }
+    }
+
+    @Test(arguments: StoreKind.available)
     func `an older copy of the log or of the store is a loss, once`(kind: StoreKind) async throws {
         try await kind.withStore { store in
             let log = SingleLog(id: "1", stamp: 7, storedThrough: 200)
             try await store.begin(SingleLog(id: "1"), isDamaged: false, at: 100)
-            try await store.note(log, closedAt: nil)
+            try await store.note(log, isClosed: false, at: 210)
             try await store.begin(log, isDamaged: false, at: 300)
             #expect(try await store.allLosses().isEmpty)
             for start: Int64 in [400, 500] {

@@ -95,7 +95,12 @@ final class SingleLogRecord: Sendable {
         let (state, stored) = (node.identity.state, node.ingester.unstoredSince ?? now)
         do {
             let log = SingleLog(id: node.identity.id, stamp: state.stamp, storedThrough: stored)
-            try await store.note(log, closedAt: isClosed ? now : nil)
+            // The time in the identity file must never be later than the store's time, because the next start would
+            // report a loss. So it is lowered before the store's time, and raised after it.
+            if state.storedThrough > max(now, stored) {
+                try await node.saveIdentity { $0.storedThrough = stored }
+            }
+            try await store.note(log, isClosed: isClosed, at: now)
             if node.keeper == nil, stored > state.storedThrough {
                 try await node.saveIdentity { $0.storedThrough = stored }
             }

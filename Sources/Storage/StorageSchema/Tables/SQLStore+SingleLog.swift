@@ -61,13 +61,20 @@ extension SQLStore {
         }
     }
 
-    /// - Parameter closedAt: When the process stopped accepting samples; nil if it still runs.
-    package func note(_ log: SingleLog, closedAt: Int64?) async throws {
+    /// Records the progress of the log.
+    ///
+    /// The recorded `storedThrough` only rises, unless it lies in the future, as it does after a clock that had jumped
+    /// ahead is corrected. A time in the future would make new samples count as stored.
+    ///
+    /// - Parameter isClosed: Whether the process has stopped accepting samples.
+    package func note(_ log: SingleLog, isClosed: Bool, at now: Int64) async throws {
+        let closedAt = isClosed ? now : nil
         try await write(.cluster) { connection in
             _ = try connection.execute(
                 """
                 update cluster set log_closed_at = \(closedAt), log_stamp = \(log.stamp),
-                    log_stored_through = \(.greatest)(log_stored_through, \(log.storedThrough))
+                    log_stored_through = case when log_stored_through > \(now) then \(log.storedThrough)
+                        else \(.greatest)(log_stored_through, \(log.storedThrough)) end
                 where log_id = \(log.id)
                 """
             )
