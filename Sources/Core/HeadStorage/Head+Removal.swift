@@ -45,6 +45,9 @@ extension Head {
             && (!flags.contains(.others) || others[number]?.isEmpty != false)
     }
 
+    /// How often ``compactSeries(moved:)`` has renumbered the series.
+    package var renumberingCount: UInt64 { counts.compactions }
+
     /// Whether ``compactSeries(moved:)`` would free records now.
     package var canCompactSeries: Bool {
         !isCutting && cuts.isEmpty && records.count > records.pageCapacity

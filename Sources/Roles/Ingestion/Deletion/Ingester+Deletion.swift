@@ -67,7 +67,13 @@ extension Ingester {
     /// metric is removed only if the metric has no series left.
     private func removeDeleted(from tenant: TenantHead, _ rules: DeletionRules) async {
         guard rules.concern(.memory) else { return }
-        let deleted = await deletedRanges(of: tenant, rules)
+        var deleted: [Fingerprint: [TimeRange]]
+        var renumberings: UInt64
+        // Scan again if the series were renumbered meanwhile, because some may have moved into the part already scanned.
+        repeat {
+            renumberings = tenant.state.withReadLock { $0.head.renumberingCount }
+            deleted = await deletedRanges(of: tenant, rules)
+        } while tenant.state.withReadLock({ $0.head.renumberingCount }) != renumberings
         var metrics: Set<ByteString> = []
         await removeEmptySeries(of: tenant) { series, head in
             let (ranges, newest) = (
