@@ -185,6 +185,42 @@ import Testing
         #expect(decision == .deduplicate)
     }
 
+    @Test func `a failover while the clocks are ahead drops no samples after their correction`() {
+        let election = Known(cluster)
+        let tomorrow = Self.start + 86_400_000
+        _ = election.adopt(row("b", startTime: tomorrow, newestSample: tomorrow), at: tomorrow)
+        for now in [Self.start, Self.start + 20_000] {
+            let decision = election.receive(from: "b", newestSample: now, at: now, by: settings)
+            #expect(decision == .accept(after: nil))
+        }
+        let change = election.refresh(at: Self.start + 20_000, jitter: 0, by: settings)
+        #expect(change?.startTime == Int64.min && change?.newestSample == Self.start)
+    }
+
+    @Test func `sample times far in the future are disregarded in every row`() {
+        let election = Known(cluster)
+        let tomorrow = Self.start + 86_400_000
+        for version: Int64 in 1...3 {
+            let now = Self.start + version * 15_000
+            let stored = row("b", version: version, startTime: tomorrow, newestSample: tomorrow)
+            _ = election.adopt(stored, at: now)
+            #expect(election.elected?.startTime == Int64.min)
+            #expect(election.elected?.newestSample == Int64.min)
+        }
+    }
+
+    @Test(arguments: ["a", "b"])
+    func `sample times far in the future do not override those of a newer row`(replica: String) {
+        let election = Known(cluster)
+        let tomorrow = Self.start + 86_400_000
+        _ = election.adopt(row("a", startTime: tomorrow, newestSample: tomorrow), at: tomorrow)
+        // The clock of the row's writer is five seconds ahead, which is normal.
+        let time = Self.start + 5000
+        let stored = row(replica, version: 2, startTime: time, newestSample: time)
+        _ = election.adopt(stored, at: Self.start)
+        #expect(election.elected?.startTime == time && election.elected?.newestSample == time)
+    }
+
     @Test(arguments: [Int64.min, .min + 1, -1, 0, .max])
     func `extreme times in requests, rows and clocks do not trap`(number: Int64) {
         for now in [Int64.min, 0, Self.start, .max] {

@@ -61,6 +61,8 @@ struct HAElection: Sendable, Equatable {
 
     /// The maximum number of replicas that are remembered for status pages.
     static let maximumSeen = 16
+    /// How many milliseconds a sample time may be ahead of the clock before it counts as the result of a clock jump.
+    private static let maximumLead: Int64 = 600_000
 
     let tenantCluster: HAClusterID
     private(set) var elected: Elected?
@@ -80,6 +82,7 @@ struct HAElection: Sendable, Equatable {
     ) -> Decision {
         note(replica, at: now)
         followClock(to: now, by: settings)
+        forgetFutureSampleTimes(at: now)
         let decision = decision(for: replica, newestSample: newestSample, at: now, by: settings)
         if case .accept = decision, let current = elected {
             elected?.receivedAt = max(current.receivedAt, now)
@@ -182,6 +185,7 @@ struct HAElection: Sendable, Equatable {
         insteadOf expected: Int64? = nil,
         at now: Int64
     ) -> Bool {
+        forgetFutureSampleTimes(at: now)
         guard row.version > elected?.version ?? .min || row.version < expected ?? .min else {
             return false
         }
@@ -189,8 +193,8 @@ struct HAElection: Sendable, Equatable {
         var new = Elected(
             replica: row.replica,
             version: row.version,
-            startTime: row.startTime,
-            newestSample: row.newestSample,
+            startTime: Self.plausible(row.startTime, at: now),
+            newestSample: Self.plausible(row.newestSample, at: now),
             receivedAt: receivedAt,
             electedAt: Self.time(row.electedAge, before: now),
             storedReceivedAt: receivedAt,
@@ -245,6 +249,22 @@ struct HAElection: Sendable, Equatable {
         elected?.newestSample = min(current.newestSample, now)
         elected?.storedReceivedAt = min(current.storedReceivedAt, now)
         elected?.electedAt = min(current.electedAt, now)
+    }
+
+    /// Forgets sample times that were recorded while a clock was far ahead.
+    ///
+    /// Such a time would drop all samples of the elected replica, or prevent a failover, until the clock reaches it.
+    private mutating func forgetFutureSampleTimes(at now: Int64) {
+        guard let current = elected else { return }
+        elected?.startTime = Self.plausible(current.startTime, at: now)
+        elected?.newestSample = Self.plausible(current.newestSample, at: now)
+    }
+
+    /// The sample time, or `Int64.min` if it is far ahead of the clock.
+    ///
+    /// The time is not lowered to `now`, because each row that repeats it would then drop the latest samples again.
+    private static func plausible(_ time: Int64, at now: Int64) -> Int64 {
+        isMore(time, than: now, by: maximumLead) ? .min : time
     }
 
     private mutating func note(_ replica: String, at now: Int64) {
