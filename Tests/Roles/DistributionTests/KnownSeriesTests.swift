@@ -124,6 +124,26 @@ import Testing
         #expect(found == kept)
     }
 
+    @Test func `sweeps continue after a clock that was ahead is corrected`() {
+        let known = KnownSeries(maximumSeries: 1000)
+        let series = Self.series(0..<600)
+        known.sweepIfDue(at: TestCluster.now + 86_400_000)
+        known.note(series, sentTo: 1, tenant: seed, salt: 0)
+        for time: Int64 in [0, 600_000, 1_200_000] { known.sweepIfDue(at: TestCluster.now + time) }
+        #expect(known.mask(of: series[599], tenant: seed, salt: 0) == 0)
+    }
+
+    @Test(arguments: [300_000, 900_000, 86_400_000] as [Int64])
+    func `an old request does not make a sweep empty the cache early`(age: Int64) {
+        let known = KnownSeries(maximumSeries: 1000)
+        let series = Self.series(0..<600)
+        known.sweepIfDue(at: TestCluster.now)
+        known.note(series, sentTo: 1, tenant: seed, salt: 0)
+        known.sweepIfDue(at: TestCluster.now - age)
+        known.sweepIfDue(at: TestCluster.now + 1)
+        #expect(known.mask(of: series[599], tenant: seed, salt: 0) != 0)
+    }
+
     private static func series(_ numbers: Range<Int>) -> [Fingerprint] {
         numbers.map { number in
             var generator = SeededGenerator(seed: UInt64(number))

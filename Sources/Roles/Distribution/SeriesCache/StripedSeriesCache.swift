@@ -18,6 +18,8 @@ final class StripedSeriesCache<Value: RememberedValue>: Sendable {
     private let stripesInUse = Atomic(0)
     /// The wall clock of the last sweep, in milliseconds since the Unix epoch.
     private let sweptAt = Atomic<Int64>(0)
+    /// Whether ``sweptAt`` was set back since the last sweep, so that the real time since that sweep is unknown.
+    private let wasSetBack = Atomic(false)
 
     /// - Parameter maximumEntries: The maximum number of entries in two generations together.
     init(maximumEntries: Int) { self.maximumEntries = max(128, maximumEntries) }
@@ -41,17 +43,27 @@ final class StripedSeriesCache<Value: RememberedValue>: Sendable {
     ///
     /// A stripe drops entries by itself only when it gets new ones, so it would keep those of a departed tenant for
     /// ever. If no sweep is due, the call costs one atomic load.
+    ///
+    /// If `now` is long before the last sweep, the interval begins again. The clock may have been corrected, but the
+    /// request may also just be old, and then the next sweep comes too early to tell which entries are unused. That
+    /// sweep therefore empties nothing.
     func sweepIfDue(at now: Int64) {
         let last = sweptAt.load(ordering: .relaxed)
+        if now < last - Self.sweepInterval {
+            wasSetBack.store(true, ordering: .sequentiallyConsistent)
+            sweptAt.store(now, ordering: .sequentiallyConsistent)
+            return
+        }
         guard now >= last + Self.sweepInterval,
             sweptAt.compareExchange(expected: last, desired: now, ordering: .relaxed).exchanged
         else { return }
+        let mayBeEarly = wasSetBack.exchange(false, ordering: .sequentiallyConsistent)
         // A generation gets half of its stripe's room, so stripes can run out of room once the cache is half full.
         let needsRoom = count.load(ordering: .relaxed) >= maximumEntries / 2
         for stripe in stripes {
             stripe.memory.withLock { memory in
                 let before = memory.count
-                memory.sweep(needsRoom: needsRoom)
+                memory.sweep(needsRoom: needsRoom && !mayBeEarly)
                 count.add(memory.count - before, ordering: .relaxed)
                 if before > 0, memory.count == 0 { stripesInUse.subtract(1, ordering: .relaxed) }
             }
