@@ -70,6 +70,19 @@ import Testing
         #expect(counts == [3, 2, 1])
     }
 
+    @Test func `a silent tenant stops counting a day after the clock is corrected`() throws {
+        let (silent, other) = (try TenantID("a"), try TenantID("b"))
+        let day: Int64 = 86_400_000
+        var tenants = LabelTenants()
+        let answers = [
+            tenants.admit(silent, limit: 1, at: TestCluster.now + day),
+            tenants.admit(other, limit: 1, at: TestCluster.now),
+            tenants.admit(other, limit: 1, at: TestCluster.now + day - 60_000),
+            tenants.admit(other, limit: 1, at: TestCluster.now + day),
+        ]
+        #expect(answers == [true, false, false, true])
+    }
+
     private func divide(
         _ writer: WireWriter,
         by router: TenantRouter
