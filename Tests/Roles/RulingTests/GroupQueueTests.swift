@@ -95,4 +95,25 @@ import Testing
         }
         #expect(counts == [4, 2, 2, 1, 1, 1, 1, 1, 1, 1, 1, 0])
     }
+
+    @Test func `a newest sample from a clock that was a day ahead is forgotten`() throws {
+        let key = try Self.key("a", 0)
+        let now = 100 * Self.minute
+        let tomorrow = now + 1440 * Self.minute
+        var queue = GroupQueue(settings: RulingSettings())
+        var state = GroupState()
+        _ = queue.note(newestSent: tomorrow, in: &state, of: key, at: tomorrow)
+        #expect(state.arrival?.newest == tomorrow)
+        _ = queue.note(newestSent: now, in: &state, of: key, at: now)
+        #expect(state.arrival?.newest == now)
+
+        // A few seconds of difference between the clocks are normal.
+        _ = queue.note(newestSent: now + 5000, in: &state, of: key, at: now)
+        _ = queue.note(newestSent: now, in: &state, of: key, at: now)
+        #expect(state.arrival?.newest == now + 5000)
+
+        // An ingester reports the wrong time until it gets another sample.
+        _ = queue.note(newestSent: tomorrow, in: &state, of: key, at: now)
+        #expect(state.arrival == nil)
+    }
 }

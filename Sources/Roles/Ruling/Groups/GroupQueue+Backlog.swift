@@ -23,7 +23,7 @@ extension GroupQueue {
         of key: RuleGroupKey,
         at now: Int64
     ) -> (mayWait: Bool, hasBecomeLate: Bool) {
-        state.note(newestSent: newestSent)
+        state.note(newestSent: newestSent, at: now)
         var hasBecomeLate = false
         if var arrival = state.arrival {
             let isWaiting = entries[key]?.backlog != nil

@@ -15,9 +15,21 @@ struct SampleArrival: Sendable, Equatable, Codable {
 }
 
 extension GroupState {
+    /// Records the timestamp of the tenant's newest sample.
+    ///
+    /// A timestamp well ahead of `now` stems from a clock that has jumped. It is dropped, because it would hide every
+    /// outage of the senders until that time.
+    ///
     /// - Parameter time: The newest timestamp in the ingesters; nil if no sample has arrived since they started.
-    mutating func note(newestSent time: Int64?) {
+    mutating func note(newestSent time: Int64?, at now: Int64) {
+        let latest = now + GroupQueue.clockTolerance
+        if let saved = arrival?.newest, saved > latest { arrival = nil }
         guard let time else { return }
+        guard time <= latest else {
+            // The senders may be sending, so an older timestamp must not make them look silent.
+            arrival = nil
+            return
+        }
         let newest = max(time, arrival?.newest ?? time)
         if arrival == nil { arrival = SampleArrival(newest: newest) }
         arrival?.newest = newest
