@@ -23,12 +23,24 @@ struct WebhookQueue: ReceiverQueue {
         var receipt: WebhookReceipt
         /// Whether the entry waits for delivery, and so is listed in ``Rule/news``.
         var isWaiting = false
+        /// When this queue last delivered the alert, in milliseconds since the Unix epoch.
+        ///
+        /// The receipt cannot tell this after the clock was set back, because the stored receipt then counts as newer.
+        var deliveredAt: Int64?
 
         var hasNews: Bool {
             receipt.status != .resolved && (receipt.status == .nothing || alert.isResolved)
         }
 
         func fires(at now: Int64) -> Bool { !alert.isResolved && alert.endsAt > now }
+
+        /// When the webhook last accepted the alert; nil if only times from before the clock was set back are known.
+        func takenAt(knownAt now: Int64) -> Int64? {
+            let latest = now + GroupQueue.clockTolerance
+            guard receipt.takenAt > latest else { return receipt.takenAt }
+            guard let deliveredAt, deliveredAt <= latest else { return nil }
+            return deliveredAt
+        }
 
         /// The next notification to send.
         ///
@@ -94,6 +106,7 @@ struct WebhookQueue: ReceiverQueue {
         var entry = new
         if let old = rules[key.rule]?.entries[key] {
             entry.isWaiting = old.isWaiting
+            entry.deliveredAt = old.deliveredAt
             if old.receipt.isNewer(than: new.receipt) {
                 entry.receipt = old.receipt
                 report.receipts.append(AlertReceipt(old.receipt, for: new.alert, of: new.group))
@@ -165,6 +178,7 @@ struct WebhookQueue: ReceiverQueue {
             }
             entry.receipt.status = alert.isResolved ? .resolved : .firing
             entry.receipt.takenAt = now
+            entry.deliveredAt = now
             report.receipts.append(AlertReceipt(entry.receipt, for: alert, of: entry.group))
             entry.isWaiting = entry.hasNews
             if !entry.isWaiting { count -= 1 }
@@ -192,9 +206,10 @@ struct WebhookQueue: ReceiverQueue {
             return age > (entry.alert.isResolved ? QueueLimits.maximumAge : 0)
         }
         for entry in gone where entry.hasNews { report.drop(.expired) }
-        for rule in rules.values {
-            let takenAt = rule.entries.values.lazy.map(\.receipt.takenAt).max() ?? now
-            guard rule.news.isEmpty, now - takenAt >= Self.repeatInterval else { continue }
+        for rule in rules.values where rule.news.isEmpty {
+            // If the time of the last delivery is not known, the reminder is due at once.
+            let takenAt = rule.entries.values.compactMap { $0.takenAt(knownAt: now) }.max()
+            if let takenAt, now - takenAt < Self.repeatInterval { continue }
             for (key, entry) in rule.entries where entry.fires(at: now) { wait(key) }
         }
     }

@@ -54,6 +54,25 @@ import Testing
         }
     }
 
+    @Test func `reminders continue after a clock that was a day ahead is corrected`() {
+        var queue = WebhookQueue(webhook: "hook")
+        queue.add(alert(1, at: 1440))
+        #expect(queue.drain(at: 1440) == [["1"]])
+        let stored = queue.report.receipts.map(\.receipt)
+        // A few seconds of difference between the clocks cause no reminder.
+        queue.expire(at: 1440 * minute - 5000)
+        #expect(queue.count == 0)
+        for time in 1...242 as ClosedRange<Int64> {
+            // The rule keeps passing the receipt with the wrong time.
+            var firing = alert(1, at: time)
+            firing.receipts = stored
+            queue.add(firing)
+            queue.expire(at: time * minute)
+            let expected: [[String]] = time == 1 || time == 241 ? [["1"]] : []
+            #expect(queue.drain(at: time) == expected)
+        }
+    }
+
     @Test func `messages and memory are bounded, and drops are counted`() {
         var queue = WebhookQueue(webhook: "hook", capacity: 300 * alert(100).size)
         queue.add((100..<500).map { alert($0) }, of: .example)
