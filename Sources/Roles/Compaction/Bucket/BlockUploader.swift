@@ -98,9 +98,10 @@ package final class BlockUploader: Sendable {
         guard source == .database else {
             return try await upload(block, from: source)
         }
-        guard block.record.level >= CompactionPlan.dayLevel,
-            state.withLock(\.failedAt) < now - Self.pause
-        else { return block }
+        // A failure far in the future means that the clock was set back, and must not prolong the pause.
+        let failedAt = state.withLock(\.failedAt)
+        let isPaused = failedAt >= now - Self.pause && failedAt <= now + Self.pause
+        guard block.record.level >= CompactionPlan.dayLevel, !isPaused else { return block }
         do {
             return try await upload(block, from: source)
         } catch let error where !(error is StoreError || error is CancellationError) {

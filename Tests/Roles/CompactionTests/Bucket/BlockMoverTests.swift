@@ -48,6 +48,41 @@ import Testing
         }
     }
 
+    @Test func `a failed upload pauses uploads only until a clock that was ahead is corrected`()
+        async throws
+    {
+        let day = try DayFixture.replicated(seriesCount: 10)
+        try await StoreFixture.with { place in
+            let tomorrow = StoreFixture.now + 86_400_000
+            let time = Mutex<Int64>(tomorrow)
+            let uploader = BlockUploader(
+                ManagedBucket(
+                    settings: place.managed(bucket).settings,
+                    compaction: CompactionSettings(),
+                    catalog: place.store.objectCatalog,
+                    leases: place.store,
+                    objects: bucket,
+                    now: { time.withLock { $0 } }
+                )
+            )
+            var block = day.blocks[0]
+            block.record.level = CompactionPlan.dayLevel
+            bucket.beforeEachRequest { _ in throw ObjectStoreError(.unavailable, at: "", cause: "")
+            }
+            let failed = try await uploader.place(block, from: .database)
+            #expect(failed.record.objectKey == nil)
+
+            bucket.beforeEachRequest { _ in }
+            time.withLock { $0 = tomorrow - 5000 }
+            let paused = try await uploader.place(block, from: .database)
+            #expect(paused.record.objectKey == nil)
+
+            time.withLock { $0 = StoreFixture.now }
+            let uploaded = try await uploader.place(block, from: .database)
+            #expect(uploaded.record.objectKey != nil)
+        }
+    }
+
     @Test func `a record from before a move in either direction finds the bytes`() async throws {
         try await withDay { place, _ async throws in
             let inDatabase = try await blocks(place)[0]
