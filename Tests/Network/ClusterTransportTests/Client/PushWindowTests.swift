@@ -210,7 +210,7 @@ import Testing
         #expect(window.link == .down(cause: "closed", wasOpen: true))
     }
 
-    /// The second number is never admitted. A search that always started there would exceed the time limit.
+    /// The second number is never admitted, so a search that always started there would exceed the time limit.
     @Test(.timeLimit(.minutes(2)))
     func `the next deadline is that of the oldest write, whatever was refused before`() {
         var random = SeededGenerator(seed: 1)
