@@ -24,8 +24,8 @@ extension TenantLimits {
             externalName: "compactor_blocks_retention_period",
             isUnlimitedAtZero: true,
             """
-            How long samples are kept; 0 keeps them forever. Series that match a rule in `retentionRules` are kept for \
-            that rule's period instead.
+            How long samples are kept; 0 keeps them for ever. Series that match a rule in `retentionRules` are kept \
+            for that rule's period instead.
             """
         ),
         LimitDefinition(

@@ -96,9 +96,9 @@ extension TenantLimits {
             isForEachIngester: true,
             refusals: ["per_user_metadata_limit"],
             """
-            Maximum number of metrics for which each ingester keeps metadata (type, help, unit). With 0, only the \
-            built-in maximum of 1000000 applies. The metadata of further metrics is dropped, but their samples are \
-            accepted.
+            Maximum number of metrics for which each ingester keeps metadata (type, help, unit). 0 is no limit \
+            other than the built-in maximum of 1000000. The metadata of further metrics is dropped, but their samples \
+            are accepted.
             """
         ),
         LimitDefinition(
@@ -122,8 +122,8 @@ extension TenantLimits {
             refusals: ["per_metric_metadata_limit"],
             """
             Maximum number of distinct metadata entries, such as different help texts, that each ingester keeps for \
-            one metric. With 0, only the built-in maximum of 1000 applies. At the limit, a new entry can replace an \
-            entry that no client has sent for 15 minutes.
+            one metric. 0 is no limit other than the built-in maximum of 1000. At the limit, a new entry can replace \
+            an entry that no client has sent for 15 minutes.
             """
         ),
         LimitDefinition(

@@ -82,7 +82,7 @@ extension IntegrationTests.MigrationProxyTests {
             ("/api/v1/user_stats", #""numSeries":1,"#),
             ("/distributor/all_user_stats", #""userID":"\#(cluster.tenant)""#),
             ("/distributor/ha_tracker", "HA"), ("/ring", #""state":"ACTIVE""#),
-            ("/store-gateway/ring", "`/compactor/status` of queriers"),
+            ("/store-gateway/ring", "`/compactor/status` on a querier"),
         ] {
             var answer = HTTPAnswer(status: 0, headers: [:], body: [])
             // The last ingester may get its copy a moment later.
