@@ -28,6 +28,8 @@ struct SingleUse {
         let end = ContinuousClock.now + Self.leaseDuration + .seconds(1)
         while let holder = try await patiently(otherSingles).first {
             guard .now < end else {
+                // If the holder died while the database's clock was ahead, let a later start succeed.
+                try? await store.correctFutureTimes()
                 throw Conflict(
                     description:
                         "the single engram \(holder) uses this database; stop it with SIGTERM first, or use another store.url"

@@ -5,11 +5,12 @@ extension EmbeddedStore {
     /// The number of bytes by which ``maintain()`` shrinks the file in one transaction.
     private static let stepSize = 8 << 20
 
-    /// Removes old leases, and shrinks the file while its unused space exceeds both 10 % of the file and `stepSize`
-    /// bytes.
+    /// Corrects times that are in the future, removes old leases, and shrinks the file.
     ///
-    /// A file that was created before migration 3 cannot shrink, but its unused pages are reused for new data.
+    /// The file shrinks while its unused space exceeds both 10 % of the file and `stepSize` bytes. A file that was
+    /// created before migration 3 cannot shrink, but its unused pages are reused for new data.
     package func maintain() async throws {
+        try await correctFutureTimes()
         try await removeOldLeases()
         while try await giveBackPages() {}
     }

@@ -6,7 +6,8 @@ extension PostgresStore {
 
     /// Creates the partitions for this week and the next, and reclaims unused space.
     ///
-    /// It removes old leases, drops old partitions that are empty, and shrinks sparse partitions.
+    /// It corrects times that are in the future, removes old leases, drops old partitions that are empty, and shrinks
+    /// sparse partitions.
     package func maintain() async throws {
         let now = try await write(.cluster) { connection in
             try connection.query(
@@ -17,6 +18,7 @@ extension PostgresStore {
                 """
             ) { try $0.integer(0) }[0]
         }
+        try await correctFutureTimes()
         try await removeOldLeases()
         // A partition that another transaction is using is left for a later call to drop.
         while try await step(
