@@ -311,6 +311,23 @@ import Testing
         }
     }
 
+    @Test(arguments: StoreKind.available, [(hours: 23, isDue: false), (hours: 25, isDue: true)])
+    func `the check of the catalog is due if the clock has been set back`(
+        kind: StoreKind,
+        wait: (hours: Int, isDue: Bool)
+    ) async throws {
+        try await kind.withStore { store async throws in
+            try await publish(1, of: "a", in: store)
+            #expect(try await store.checkCatalog(onlyIfDue: false).isEmpty)
+            try await Self.run("delete from blocks", store)
+            try await Self.run(
+                "update cluster set catalog_due_at = catalog_due_at + \(wait.hours * 3_600_000)",
+                store
+            )
+            #expect(try await store.checkCatalog(onlyIfDue: true).count == (wait.isDue ? 1 : 0))
+        }
+    }
+
     @Test(arguments: StoreKind.available)
     func `blocks of the schema before can be moved, and each store has keys of its own`(
         kind: StoreKind

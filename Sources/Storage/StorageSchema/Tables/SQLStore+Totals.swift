@@ -9,6 +9,8 @@ extension SQLStore {
     ///
     /// The ratio is large so that checks add little load to the database.
     private static var checkPause: Int64 { 1000 }
+    /// The longest pause after a check, in milliseconds.
+    private static var longestPause: Int64 { 86_400_000 }
     /// The maximum number of per-tenant losses to record; above it, a single loss is recorded for all tenants.
     private static var maximumLosses: Int { 100 }
 
@@ -25,10 +27,10 @@ extension SQLStore {
             let rows = try connection.query(
                 "select \(.nowMilliseconds), catalog_due_at, catalog_term from cluster"
             ) { (now: try $0.integer(0), dueAt: try $0.integer(1), term: try $0.text(2)) }
-            guard let row = rows.first, !onlyIfDue || row.term != term || row.dueAt <= row.now
-            else {
-                return nil
-            }
+            guard let row = rows.first else { return nil }
+            // A wait that is longer than the longest pause means that the clock has been set back.
+            let isDue = row.dueAt <= row.now || row.dueAt - row.now > Self.longestPause
+            guard isDue || !onlyIfDue || row.term != term else { return nil }
             return (row.now, try Self.differences(connection).isEmpty)
         }
         guard let found else { return [] }
@@ -38,7 +40,7 @@ extension SQLStore {
             try connection.execute(
                 """
                 update cluster set catalog_term = \(try identity(connection).term),
-                    catalog_due_at = \(now + min(86_400_000, (now - found.began) * Self.checkPause))
+                    catalog_due_at = \(now + min(Self.longestPause, (now - found.began) * Self.checkPause))
                 """
             )
             return losses
