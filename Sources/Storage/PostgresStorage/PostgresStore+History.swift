@@ -170,13 +170,16 @@ extension PostgresStore: StoreHistory {
     /// A loss is also recorded for every request that is newer than the oldest pending request. The reason is that
     /// ingesters store blocks again after a rollback, and these newer requests apply to those blocks too.
     private static func recordInterruptedDeletions(_ connection: PostgresConnection) throws {
+        // The progress of the earlier terms tells when this term began. A progress in the future comes from a wrong
+        // clock, so it counts as 0.
         let losses = try connection.query(
             """
             select tenant_id, start_time, end_time from deletions
             where finished_at is null
                 or number > (select min(number) from deletions where phase = 'ordered')
                 or \(.milliseconds(of: "finished_at")) >=
-                    (select max(progress) from store_terms where term <> \(connection.term))
+                    (select max(case when progress <= \(now) + \(LostRegistration.margin) then progress else 0 end)
+                        from store_terms where term <> \(connection.term))
             order by number
             """
         ) { DataLoss(repeatingDeletionOf: try $0.tenant(0), in: try $0.range(1, 2)) }
@@ -203,12 +206,18 @@ extension PostgresStore: StoreHistory {
             "delete from unchecked_ingesters where not (went_back or is_doubtful)"
         )
         try connection.execute("update unchecked_ingesters set since = \(now), end_time = \(now)")
+        // Only the previous term has a timeline, unless the server reports none. The progress of that term is in the
+        // future if the clock has been set back. Keep `reached` below every mark of the new term, so that an ingester
+        // with a new disk does not seem to remember the flushes of the previous term.
         try connection.execute(
             """
             insert into unchecked_ingesters (instance, start_time, end_time, reached, since)
             select instance, \(.milliseconds(of: "coalesce(stored_through, registered_at)")), \(now),
-                reached, \(now)
-            from ring_members, (select max(progress) from store_terms) as earlier (reached)
+                least(reached, \(now) - 1), \(now)
+            from ring_members, (
+                select coalesce(max(progress) filter (where timeline is not null), max(progress))
+                from store_terms
+            ) as earlier (reached)
             where reached is not null
             on conflict (instance) do nothing
             """
@@ -216,12 +225,10 @@ extension PostgresStore: StoreHistory {
         try connection.execute(
             "update unchecked_ingesters set is_doubtful = true where \(connection.hasUnrecordedFailover)"
         )
-        // A failover is detected by finding a recorded term with a different timeline. Set those old timelines to NULL,
-        // so that each failover is detected only once. Comparing only with the latest term would also achieve this, but
-        // finding the latest term would require comparing the clocks of different servers.
-        try connection.execute(
-            "update store_terms set timeline = null where timeline <> \(connection.timeline)"
-        )
+        // A failover is detected by finding a recorded term with a different timeline. Clear the timelines of all
+        // earlier terms, so that each failover is detected only once, and so that the latest term can be found without
+        // a clock.
+        try connection.execute("update store_terms set timeline = null where timeline is not null")
         try connection.execute(
             """
             insert into store_terms (term, progress, timeline)

@@ -590,6 +590,86 @@ final class RestoredDatabaseTests {
         await store.close()
     }
 
+    /// Leaves the current term as a clock leaves it that was a day ahead and has been corrected.
+    private func moveProgressAhead() async throws {
+        let term = try await store.status(advancing: .always).mark.term
+        _ = try postgres.query(
+            "update store_terms set progress = progress + 86400000 where term = '\(term)'",
+            url: url
+        )
+    }
+
+    @Test(arguments: [false, true])
+    func `a new disk is a loss after the clock of the database was ahead`(
+        isInEarlierTerm: Bool
+    )
+        async throws
+    {
+        let keeper = try keeper()
+        let (follower, _) = follower()
+        _ = try await keeper.check()
+        try await moveProgressAhead()
+        if isInEarlierTerm {
+            try backUp()
+            try restore()
+            _ = try await keeper.check()
+        }
+        try backUp()
+        _ = try await keeper.publish(Self.block(1))
+        _ = try await keeper.check()
+        _ = try await follower.look()
+        try FileManager.default.removeItem(atPath: directory)
+        // The new disk is older than the restore, but it lacks a block that the restore loses.
+        if isInEarlierTerm { _ = try await self.keeper().check() }
+        try restore()
+        _ = try await self.keeper().check()
+        #expect(try await follower.look().givenUp.map(\.instance) == ["a"])
+        #expect(try await store.unacknowledgedLosses().map(\.tenant) == [nil])
+        await store.close()
+    }
+
+    @Test func `a lost deletion is repeated after the clock of the database was ahead`()
+        async throws
+    {
+        let keeper = try keeper()
+        try await moveProgressAhead()
+        _ = try await keeper.check()
+        try backUp()
+        _ = try await store.order(["up"], of: .anonymous, in: .all)
+        for _ in 0..<2 { _ = try await keeper.check() }
+        try restore()
+        #expect(try await keeper.check().deletionsOrderedAgain.map(\.selectors) == [["up"]])
+        await store.close()
+    }
+
+    @Test func `a deletion during a recovery is a possible loss after the clock was ahead`()
+        async throws
+    {
+        try await moveProgressAhead()
+        try backUp()
+        try restore()
+        let range = TimeRange(start: 5, end: 9)
+        let deletion = try await store.order(["up"], of: .anonymous, in: range)
+        #expect(try await store.advance(deletion, to: .done))
+        try await store.noteWentBack()
+        #expect(try await store.unacknowledgedLosses().map(\.range) == [range])
+        await store.close()
+    }
+
+    @Test func `the wait for an ingester ends after the clock of the database was ahead`()
+        async throws
+    {
+        let (follower, _) = follower()
+        _ = try await store.status(advancing: .always)
+        try backUp()
+        try restore()
+        try await store.noteWentBack()
+        #expect(try await follower.look().givenUp.isEmpty)
+        _ = try postgres.query("update unchecked_ingesters set since = since + 86400000", url: url)
+        #expect(try await follower.look().givenUp.map(\.instance) == ["a"])
+        await store.close()
+    }
+
     private final class Uptime: Sendable {
         let now = Atomic<Int64>(0)
     }

@@ -211,7 +211,8 @@ public final class StoreFollower: Sendable {
     }
 
     private func mustGiveUp(_ ingester: StoreStatus.Unchecked, at now: Int64) -> Bool {
-        let isOverdue = now - ingester.since >= timeout
+        // `since` is in the future if the database's clock has been set back.
+        let isOverdue = abs(now - ingester.since) >= timeout
         if ingester.wentBack { return ingester.cannotTell || isOverdue }
         // No commit is known to be lost at this point; `isDoubtful` means only that a standby was promoted. Keep
         // waiting while the ingester may still return and check the catalog, instead of recording a data loss. Most

@@ -88,8 +88,9 @@ public struct StoreStatus: Sendable, Equatable {
         public var instance: String
         /// The time range of the samples that the ingester may have flushed after ``reached``.
         public var range: TimeRange
-        /// The highest ``StoreMark/progress`` of the earlier terms, as of the time at which the ingester was listed as
-        /// unchecked.
+        /// The ``StoreMark/progress`` of the previous term at the time when the ingester was listed as unchecked.
+        ///
+        /// If the database's clock has been set back, the value is lowered to just below the new term's first mark.
         public var reached: Int64
         /// When the ingester was listed as unchecked, or when a process last recorded that commits were lost.
         public var since: Int64

@@ -165,9 +165,12 @@ struct FlushJournal {
         }
         // Measure age by the mark's progress instead of the local clock, so that nothing expires while the database is
         // unavailable.
-        let horizon = mark.progress - settings.duration
-        notes.deletions.removeAll { $0.requestedAt < horizon }
-        return expire(before: horizon, now: mark.progress)
+        return expire(before: mark.progress - settings.duration, now: mark.progress)
+    }
+
+    /// Forgets the deletion requests that are too old at `now`, a time of the database's clock.
+    mutating func expireDeletions(at now: Int64) {
+        notes.deletions.removeAll { [settings] in $0.requestedAt < now - settings.duration }
     }
 
     /// Remembers deletion requests, except the oldest ones if there are too many.

@@ -40,6 +40,8 @@ public final class FlushKeeper: BlockStore {
         /// The database term (one run of the database server) in which this process last completed
         /// ``FlushKeeper/check()``.
         var checkedTerm: String?
+        /// The database's time at the last completed check of this process.
+        var checkedAt = Int64.max
         /// The report that accumulates across failed checks, and that the next successful check returns.
         var report = Report()
     }
@@ -185,8 +187,10 @@ public final class FlushKeeper: BlockStore {
         try await ring?.listForgottenIngesters(in: term)
         if let known, known.term != term { try await review(since: known) }
         let doubtful = state.withLock { $0.journal.doubtful(in: term) }
+        // The progress is about the time of the last check, unless the database's clock has been set back.
+        let checkedAt = state.withLock { min($0.checkedAt, (known ?? status.mark).progress) }
         let deletions = try await history.deletions(
-            requestedSince: (known ?? status.mark).progress - Self.deletionOverlap,
+            requestedSince: min(checkedAt, status.now) - Self.deletionOverlap,
             limit: FlushJournal.maximumDeletions
         )
         if !doubtful.isEmpty {
@@ -203,6 +207,8 @@ public final class FlushKeeper: BlockStore {
         }
         let (expired, completeSince) = state.withLock { state in
             state.journal.remember(deletions)
+            state.journal.expireDeletions(at: status.now)
+            state.checkedAt = status.now
             // If blocks were just stored again, the mark predates them. A database that has reached the mark may then
             // still lack these blocks, so the mark must not count as covering them.
             let isCovering = status.isMarkNew && doubtful.isEmpty

@@ -7,6 +7,8 @@ extension SimulatedDatabase {
     struct Term {
         var progress: Int64
         var wentBackAt: Int64?
+        /// Whether no later term is recorded.
+        var isLatest = true
     }
 
     func status(advancing: StoreStatus.Advance) -> StoreStatus {
@@ -99,7 +101,7 @@ extension SimulatedDatabase {
             unchecked[index].since = now
             unchecked[index].range.end = now
         }
-        if let reached = terms.values.map(\.progress).max() {
+        if let previous = terms.values.first(where: \.isLatest) {
             for (instance, row) in members
             where !unchecked.contains(where: { $0.instance == instance }) {
                 let range = TimeRange(start: row.storedThrough ?? row.registeredAt, end: now)
@@ -107,13 +109,14 @@ extension SimulatedDatabase {
                     StoreStatus.Unchecked(
                         instance: instance,
                         range: range,
-                        reached: reached,
+                        reached: min(previous.progress, now - 1),
                         since: now
                     )
                 )
             }
             unchecked.sort { $0.instance < $1.instance }
         }
+        for earlier in terms.keys { terms[earlier]?.isLatest = false }
         terms[term] = Term(progress: now)
         return true
     }
