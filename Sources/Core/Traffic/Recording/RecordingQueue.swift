@@ -39,6 +39,8 @@ package struct RecordingQueue: Sendable {
     ///
     /// - Parameter oldBlockAt: When the last block that starts before ``oldTime(at:)`` was stored; 0 if there is none.
     package mutating func update(for wanted: [Recording], oldBlockAt: Int64, at now: Int64) {
+        // If the clock was set back, begin new rounds. The old ones would wait until it reached their time again.
+        if updatedAt - now >= Self.pause { (rounds, causes) = ([], [:]) }
         (updatedAt, cause.dueHour) = (now, RecordingRound.lastDueHour(at: now))
         if now - oldBlockAt >= Self.pause { cause.oldBlockAt = oldBlockAt }
         let ids = Set(wanted.map { ByteString($0.id) })

@@ -92,6 +92,14 @@ import Testing
         #expect(rounds == [true, false, false, true, false, true])
     }
 
+    @Test func `a round does not wait for a clock that was set back`() {
+        var queue = RecordingQueue()
+        for now in [MeshNode.end + 24 * MeshNode.hour, MeshNode.end] {
+            queue.update(for: [Recording.ofMesh[0]], oldBlockAt: 0, at: now)
+            #expect(queue.hasWork(at: now))
+        }
+    }
+
     @Test(arguments: 0..<6 as Range<UInt64>)
     func `after any imports, flushes and rounds, a report is right or warns`(
         seed: UInt64
