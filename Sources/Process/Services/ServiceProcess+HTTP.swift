@@ -120,9 +120,10 @@ extension ServiceProcess {
         }
     }
 
-    /// The HTTP server, and the service that delays its stop.
+    /// Returns the HTTP server, and the service that delays its shutdown.
     ///
-    /// - Parameter announcement: The announcement that is told where the server listens.
+    /// - Parameter announcement: The service that prints the first steps for the user. It receives the server's URL
+    ///   once the server is listening.
     func server(_ parts: HTTPServer.Parts, announcement: Announcement? = nil) -> [any Service] {
         let listen = settings.http.listen
         let (log, isInPod) = (logger, settings.isInPod)

@@ -146,7 +146,8 @@ struct CheckpointCopy: Sendable {
 
     /// Copies the next few slices of series, and returns the updated state.
     ///
-    /// - Returns: nil if a cut has begun or ended meanwhile.
+    /// - Returns: nil if the copy would be inconsistent, because a flush has set samples aside or released them since
+    ///   the copy began, or because series were removed or renumbered.
     func advanced() throws -> CheckpointCopy? {
         var copy = self
         for _ in 0..<Self.slicesInARow where !copy.isComplete {

@@ -43,7 +43,8 @@ extension Ingester {
 
     /// Removes what was deleted while the ingester was unavailable; call it after ``flushAll()``.
     ///
-    /// Does nothing unless ``setDeletionsSeen(_:)`` has set a number.
+    /// It applies the deletion requests whose numbers are higher than the one passed to ``setDeletionsSeen(_:)``. It
+    /// does nothing if that number is nil, which means that the ingester has missed no deletion.
     package func removeMissedDeletions() async throws {
         guard life.takesReads, let seen = flusher.publisher.deletionsSeen.withLock({ $0 }),
             let source = deletionSource.withLock({ $0 })
