@@ -145,13 +145,7 @@ package struct DeletionAPI: Sendable {
             )
         }
         var range = try parameters.range()
-        // A past time in milliseconds is far in the future if it is read as seconds, so it would not limit the deletion.
-        if (IgnoredRestriction.earliestTime..<parameters.now).contains(range.end / 1000) {
-            throw APIError.badParameter(
-                "end",
-                "the time is in milliseconds, but must be in seconds"
-            )
-        }
+        try IgnoredRestriction.refuseWrongUnit(ofEnd: parameters.text("end"), now: parameters.now)
         // End the range at the current time, so that samples with later timestamps are not deleted.
         range.end = min(range.end, parameters.now + 1)
         guard !range.isEmpty else {

@@ -1,7 +1,7 @@
 internal import ConfigurationText
 internal import MetricsModel
 
-/// Detects unknown parameters that suggest that the client wants to restrict a deletion, or only preview it.
+/// Detects parameters that are meant to restrict a deletion, or only to preview it, but would have no effect.
 ///
 /// Routes ignore unknown parameters, as in Prometheus, because clients and proxies add their own. But a route that
 /// ignored a misspelled `dry_run` or `start` would delete data that the client wants to keep.
@@ -18,11 +18,11 @@ enum IgnoredRestriction {
     ]
     private static let timeSuffixes = ["", "time", "timestamp", "date"]
     /// The parameter names with which a client may try to choose the tenant.
-    private static let tenantNames = ["tenant", "tenantid", "orgid"]
+    private static let tenantNames = ["tenant", "tenantid", "orgid", "xscopeorgid"]
     /// The earliest time that a value must have to count as a timestamp rather than as a plain number.
     ///
     /// It is in the year 2001, in milliseconds since the Unix epoch.
-    static let earliestTime: Int64 = 1_000_000_000_000
+    private static let earliestTime: Int64 = 1_000_000_000_000
 
     /// Throws a `bad_data` error if an undeclared parameter suggests a restriction, or names another tenant.
     ///
@@ -33,7 +33,8 @@ enum IgnoredRestriction {
         hint: String
     ) throws {
         for (name, value) in parameters.undeclared {
-            let letters = name.prefix(100).lowercased().filter(\.isLetter)
+            // A name begins with `amp;` if `&` was sent as `&amp;`.
+            let letters = name.prefix(100).trimmingPrefix("amp;").lowercased().filter(\.isLetter)
             let isOtherTenant =
                 tenantNames.contains(letters) && !value.isEmpty && value != tenant.name
             guard isOtherTenant || isRestriction(letters, value: value) else { continue }
@@ -45,9 +46,27 @@ enum IgnoredRestriction {
         }
     }
 
+    /// Throws a `bad_data` error if `end` is a past time in a smaller unit than seconds.
+    ///
+    /// Such a time is far in the future if it is read as seconds, so it would not limit the deletion.
+    static func refuseWrongUnit(ofEnd end: String?, now: Int64) throws {
+        guard let number = end.flatMap({ Double($0) }) else { return }
+        let units: [(name: String, perMillisecond: Double)] = [
+            ("milliseconds", 1), ("microseconds", 1e3), ("nanoseconds", 1e6),
+        ]
+        for unit in units {
+            let time = number / unit.perMillisecond
+            guard time >= Double(earliestTime), time < Double(now) else { continue }
+            throw APIError.badParameter(
+                "end",
+                "the time is in \(unit.name), but must be in seconds"
+            )
+        }
+    }
+
     /// - Parameter letters: The name of the parameter, in lower case and without punctuation.
     private static func isRestriction(_ letters: String, value: String) -> Bool {
-        // A name merely contains the word if a JSON body is read as a form, or if `&` was sent as `&amp;`.
+        // A name merely contains the word if a JSON body is read as a form.
         if letters.contains("dryrun") || names.contains(letters) { return true }
         if bounds.contains(where: { bound in timeSuffixes.contains { bound + $0 == letters } }) {
             return true

@@ -144,6 +144,9 @@ enum TemporaryStore {
             ("match[]=up&strat=1600000000", "a", 400),
             ("match[]=up&edn=2020-01-01T00:00:00Z", "a", 400),
             ("match[]=up&end=1600000000000", "a", 400),
+            ("match[]=up&end=1600000000000000", "a", 400),
+            ("match[]=up&end=1600000000000000000", "a", 400),
+            ("match[]=up&amp;start=1", "a", 400), ("match[]=up&X-Scope-OrgID=b", "a", 400),
             ("match[]=up&dry_run=&dry_run=1", "a", 200),
             ("match[]=up&dry_run=0&dry_run=1", "a", 200),
         ] as [(String, String?, Int)]
