@@ -25,6 +25,8 @@ struct RuleBackfill {
         var writtenCount = 0
         /// The number of samples that were not written because the server already had another value at their time.
         var keptCount = 0
+        /// The number of samples that were not written because the server had a result less than one interval earlier.
+        var skippedCount = 0
         /// The distinct warnings of the rule's queries, up to `maximumWarnings`.
         var warnings: [String] = []
         var hasMoreWarnings = false
@@ -98,9 +100,10 @@ struct RuleBackfill {
     /// A summary of the backfill, with one line of text for each rule.
     var summary: [String] {
         recordings.map { recording in
-            let kept = recording.keptCount
+            let (kept, skipped) = (recording.keptCount, recording.skippedCount)
             return "\(recording.rule.name): samples: \(recording.writtenCount)"
                 + (kept > 0 ? ", there before with another value: \(kept)" : "")
+                + (skipped > 0 ? ", there before with another timestamp: \(skipped)" : "")
         }
     }
 
@@ -163,9 +166,17 @@ extension RuleBackfill.Recording {
             )
             note(warnings)
             let times = first - queryOffset...last - queryOffset
+            // This query must come before `open` changes, because its answer may be too large too.
+            let stored = try await StoredResults(
+                of: rule,
+                interval: schedule.interval,
+                in: times,
+                on: server
+            )
             let samples = try samples(of: series, times)
             try checkDeletions(samples)
-            try await write(samples, on: server)
+            let missing = skip(stored, in: samples)
+            try await write(missing, on: server)
         } catch is SeriesServer.TooLarge where first < last {
             let half = (last - first) / schedule.interval / 2 * schedule.interval
             try await fill(from: first, through: first + half, on: server)
@@ -253,6 +264,18 @@ extension RuleBackfill.Recording {
                         + "Try again after the next run of the compactors (compactor.interval)."
                 )
             }
+        }
+    }
+
+    /// Returns the samples whose interval has no stored result, and counts the others.
+    private mutating func skip(
+        _ stored: StoredResults,
+        in series: [(Labels, [Sample])]
+    ) -> [(Labels, [Sample])] {
+        series.compactMap { labels, samples in
+            let missing = stored.missing(samples, of: labels)
+            skippedCount += samples.count - missing.count
+            return missing.isEmpty ? nil : (labels, missing)
         }
     }
 

@@ -16,8 +16,8 @@ extension RulesCommand {
                 end, and writes the results. A rule that reads the results of other rules is \
                 evaluated after those rules. Alerting rules are left out.
 
-                The command can be repeated, for example after an interruption: samples that are \
-                there already stay as they are. The server must accept old samples, see \
+                The command can be repeated, for example after an interruption: an interval that \
+                already has a result gets no second one. The server must accept old samples, see \
                 limits.lateWindow.
 
                 \(TimeText.explanation)

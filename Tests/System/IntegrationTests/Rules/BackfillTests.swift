@@ -124,6 +124,32 @@ extension IntegrationTests.BackfillTests {
         #expect(try engram.stop() == 0)
     }
 
+    @Test func `an interval has one result, whatever the name of the file`() throws {
+        let engram = try EngramProcess.single(["--limits-late-window", "1d"])
+        let folder = try ScratchFolder("backfill")
+        let start = Moment.now / Self.minute * Self.minute - 300 * Self.minute
+        let rule = #"{record: r, expr: vector(1), labels: {a: 'x"y', b: ""}}"#
+        func backfill(_ file: String, from first: Int64, to last: Int64) throws -> String {
+            try folder.write("groups: [{name: g, interval: 1m, rules: [\(rule)]}]", to: file)
+            let run = try CommandRun([
+                "rules", "backfill", folder.file(file), "--url", "http://127.0.0.1:\(engram.port)",
+                "--start", "\((start + first * Self.minute) / 1000)",
+                "--end", "\((start + last * Self.minute) / 1000)",
+            ])
+            #expect(run.status == 0, "\(run.text)")
+            return run.text
+        }
+        // The stored results cover the border between two windows of the later backfills.
+        _ = try backfill("live.yml", from: 100, to: 140)
+        for _ in 1...2 {
+            let text = try backfill("copy.yml", from: 0, to: 280)
+            #expect(text.contains("there before with another timestamp: 40"), "\(text)")
+            let stored = try engram.queries().samples("r", start...start + 280 * Self.minute)
+            #expect(stored.map { $0.values?.count } == [280])
+        }
+        #expect(try engram.stop() == 0)
+    }
+
     @Test func `nothing is written into the future or under a pending deletion`() throws {
         let engram = try EngramProcess.single(["--compactor-interval", "1h"])
         let folder = try ScratchFolder("backfill")
