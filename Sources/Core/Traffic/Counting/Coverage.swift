@@ -47,6 +47,11 @@ struct Coverage: Sendable {
         overlapping(span).reduce(0) { $0 + $1.clamped(to: span).length }
     }
 
+    /// The parts of a span that are covered, without those that are a single point in time.
+    func parts(within span: ClosedRange<Int64>) -> [ClosedRange<Int64>] {
+        overlapping(span).map { $0.clamped(to: span) }.filter { $0.length > 0 }
+    }
+
     /// The parts of a span that are not covered.
     func gaps(within span: ClosedRange<Int64>) -> [ClosedRange<Int64>] {
         let covered = overlapping(span)

@@ -29,6 +29,13 @@ extension LabelMatcher {
         }
     }
 
+    /// Returns a selector that matches all series in which the value of `label` begins with one of `prefixes`.
+    static func selector(of label: String, prefixes: [String]) throws -> [LabelMatcher] {
+        let pattern = "(\(prefixes.distinctByBytes().map(literalPattern).joined(separator: "|"))).*"
+        return pattern.utf8.count > maximumPatternSize
+            ? [] : [try LabelMatcher(name: label, operation: .matches, value: pattern)]
+    }
+
     /// Returns one selector that matches all given series, and as few other series as is practical.
     static func selector(including series: [Labels]) throws -> [LabelMatcher] {
         try (series.min()?.pairs ?? []).compactMap { label in

@@ -54,7 +54,7 @@ struct SeriesSurvey {
         (self.selection, self.times, self.memory, reading) = (
             selection, times, memory, CounterReading(in: memory)
         )
-        comparison = ReporterComparison(selection.measure, times, in: memory)
+        comparison = ReporterComparison(selection, times, in: memory)
     }
 
     /// - Parameter number: The index of `metric` in the list that ``MetricKind/metrics(of:)`` returns.

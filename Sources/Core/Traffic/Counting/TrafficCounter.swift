@@ -77,8 +77,20 @@ struct TrafficCounter: Sendable {
         let sources = try selection.sources()
         await counts.noteRemovals(of: sources, in: storage)
         try await counts.addInParts(slots.range, from: storage, sources: sources) {
-            try await countPart(selection, $0, $1)
+            try await checkingRetries(in: countPart(selection, $0, $1))
         }
+        return counts
+    }
+
+    /// Adds a warning for the times at which the ignored failures may be those of a pod that could not be scraped.
+    private func checkingRetries(in counts: TrafficCounts) async -> TrafficCounts {
+        var counts = counts
+        guard let times = try? await counts.assumedRetries.timesWithFailedScrapes(in: storage)
+        else {
+            counts.addDoubt(TrafficCounts.unreadPast)
+            return counts
+        }
+        for span in times.spans { counts.addDoubt(AssumedRetries.warning, in: span) }
         return counts
     }
 

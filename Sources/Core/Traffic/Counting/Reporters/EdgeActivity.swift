@@ -1,3 +1,5 @@
+internal import MetricsModel
+
 /// The events that reporters have seen on one edge (a caller and a callee), for each cell (an interval of time).
 ///
 /// A reporter is a service mesh proxy that counts a request in its metrics. Reporters are ordered by rank, such as the
@@ -22,6 +24,8 @@ struct EdgeActivity {
     private static let mostAttempts = 11.0
 
     var times = ReportedTimes()
+    /// The pods of the reporters; see ``AssumedRetries/podGroup(of:caller:)``.
+    var podGroups: Set<Labels> = []
     /// For each cell, the events of the samples whose timestamps lie in that cell.
     private var exact: [Events]
     /// For each cell, an upper bound on the events that another reporter could count in that cell.
@@ -66,6 +70,7 @@ struct EdgeActivity {
     /// If `shares` is nil, all events are added.
     mutating func add(_ other: EdgeActivity, shares: [Double]?) {
         times.add(other.times)
+        podGroups.formUnion(other.podGroups)
         for cell in exact.indices {
             origins[cell] = min(origins[cell], other.origins[cell])
             exact[cell].add(other.exact[cell], times: shares?[cell] ?? 1)
@@ -128,8 +133,15 @@ struct EdgeActivity {
     /// failures.
     ///
     /// Failures that the `earlier` reporters have counted are not considered lost.
-    func ignoresFailures(in cell: Int, beyond earlier: EdgeActivity, share: Double) -> Bool {
-        (1 - share) * exact[cell].failures - earlier.exact[cell].failures
+    ///
+    /// - Parameter added: The number of failures that are counted in addition to `share`; see ``GapFailures``.
+    func ignoresFailures(
+        in cell: Int,
+        beyond earlier: EdgeActivity,
+        share: Double,
+        added: Double = 0
+    ) -> Bool {
+        (1 - share) * exact[cell].failures - added - earlier.exact[cell].failures
             > TrafficCounts.roundingError * exact[cell].all
     }
 

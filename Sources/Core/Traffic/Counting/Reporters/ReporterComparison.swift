@@ -13,17 +13,20 @@ struct ReporterComparison {
     ///
     /// See ``TrafficCounts/missedCutoffs``.
     private(set) var missedCutoffs: Set<Int64> = []
+    private(set) var assumedRetries = AssumedRetries()
     /// For each edge, the events that have been counted from the reporters added so far.
     private var counted: [Labels: EdgeActivity] = [:]
     private var reading: CounterReading
-    private let measure: Measure
+    private let selection: TrafficSelection
     private let times: CountingTimes
     private let memory: MemoryAccount
 
-    init(_ measure: Measure, _ times: CountingTimes, in memory: MemoryAccount) {
-        (self.measure, self.times, self.memory) = (measure, times, memory)
+    init(_ selection: TrafficSelection, _ times: CountingTimes, in memory: MemoryAccount) {
+        (self.selection, self.times, self.memory) = (selection, times, memory)
         reading = CounterReading(in: memory)
     }
+
+    private var measure: Measure { selection.measure }
 
     /// Adds the series of one reporter, and limits them to the events that earlier reporters have not counted.
     ///
@@ -51,6 +54,7 @@ struct ReporterComparison {
         }
         guard let earlier, let shares else { return members }
         var failureShares = (cells: cells, values: shares)
+        var added = shares.map { _ in 0.0 }
         if var gaps = GapFailures(
             of: activity,
             beyond: earlier,
@@ -60,8 +64,23 @@ struct ReporterComparison {
         ) {
             try addFailures(of: members, to: &gaps, check: check)
             let corrected = gaps.correct(shares)
-            failureShares = (gaps.parts, corrected.shares)
-            for edge in followed { counted[edge]?.addFailures(corrected.addedFailures) }
+            (failureShares, added) = ((gaps.parts, corrected.shares), corrected.addedFailures)
+            for edge in followed { counted[edge]?.addFailures(added) }
+        }
+        if members.contains(where: hasSelectedFailures) {
+            let ignored = shares.indices.dropFirst().filter {
+                activity.ignoresFailures(
+                    in: $0,
+                    beyond: earlier,
+                    share: shares[$0],
+                    added: added[$0]
+                )
+            }
+            try assumedRetries.add(
+                Coverage(ignored.map { cells[$0] }),
+                for: earlier.podGroups,
+                memory
+            )
         }
         guard (shares.dropFirst() + failureShares.values.dropFirst()).contains(where: { $0 > 0 })
         else { return [] }
@@ -70,6 +89,10 @@ struct ReporterComparison {
             growth.shares = entry.isFailure ? failureShares : (cells, shares)
             return (entry, growth)
         }
+    }
+
+    private func hasSelectedFailures(_ member: Member) -> Bool {
+        member.entry.isFailure && selection.matchers.allMatch(member.entry.report.flow.labels)
     }
 
     private mutating func activity(
@@ -82,6 +105,13 @@ struct ReporterComparison {
         for (entry, growth) in members {
             try check()
             let (reach, isFailure) = (max(reach, growth.interval), entry.isFailure)
+            // The charge for the instrument's labels also covers this group.
+            activity.podGroups.insert(
+                AssumedRetries.podGroup(
+                    of: entry.instrument.target,
+                    caller: entry.report.flow.caller.name
+                )
+            )
             try forEachStep(of: (entry, growth)) {
                 activity.add($1, isFailure: isFailure, of: $0, in: cells, reach: reach)
             }

@@ -1,0 +1,133 @@
+internal import MetricsModel
+internal import PromQL
+
+/// The times at which failures were ignored because they looked like retries.
+///
+/// If one of a caller's pods cannot be scraped, only the destination reports the failures of that pod. Istio's series
+/// are then the same as if the pod had been removed and the other pods had retried requests. Only the `up` series of
+/// the pod tells the two cases apart.
+struct AssumedRetries: Sendable {
+    static let warning: ByteString =
+        "Some pods could not be scraped while other proxies reported extra failures. These failures look like retries and are not counted, but they may be real. The query up == 0 lists the pods."
+
+    /// How many milliseconds of `up` samples are read before the ignored failures.
+    ///
+    /// These samples show for how long the scrapes of a pod had already been failing.
+    private static let lookback = 3 * Slots.minute
+    /// The longest name that Kubernetes allows for a pod, in bytes.
+    private static let longestPodName = 253
+
+    /// For each ``podGroup(of:caller:)``, the times at which failures beyond the group's own reports were ignored.
+    private var times: [Labels: Coverage] = [:]
+
+    /// Returns labels that stand for all pods of the same workload and scrape job as `target`.
+    ///
+    /// An `up` series has no label for the workload, so the label `pod` of the result is the prefix that the names of
+    /// these pods share. The pods of a waypoint proxy are not named after the caller; they share all but the last part
+    /// of their names.
+    static func podGroup(of target: Labels, caller: String) -> Labels {
+        let pod = Array(target.first(of: "pod").utf8)
+        let workload = Array(caller.utf8) + [UInt8(ascii: "-")]
+        let lengths = prefixLengths(of: pod)
+        let isNamedAfterCaller = pod.starts(with: workload) && lengths.contains(workload.count)
+        let length = isNamedAfterCaller ? workload.count : lengths.last ?? 0
+        return group(of: target, prefix: pod.prefix(length))
+    }
+
+    mutating func add(_ ignored: Coverage, for groups: Set<Labels>, _ memory: MemoryAccount) throws
+    {
+        guard !ignored.isEmpty else { return }
+        for group in groups {
+            try memory.charge(128 + group.key.count + 16 * ignored.spans.count)
+            times[group, default: Coverage()].add(ignored)
+        }
+    }
+
+    /// Returns the times at which failures were ignored while the scrapes of one of the caller's pods kept failing.
+    func timesWithFailedScrapes(in storage: any TrafficStorage) async throws -> Coverage {
+        guard let start = times.values.compactMap(\.spans.first?.lowerBound).min(),
+            let end = times.values.compactMap(\.spans.last?.upperBound).max()
+        else { return Coverage() }
+        let span = start - Self.lookback...end
+        let groups = Array(times.keys)
+        let selector =
+            try LabelMatcher.selector(including: groups.map { $0.setting("pod", to: "") })
+            + LabelMatcher.selector(of: "pod", prefixes: groups.map { $0.first(of: "pod") })
+        // Summaries are cheap to read and show each scrape failure that follows a success, but not when the failures
+        // end. So all samples are read only for the pods that the summaries cannot rule out.
+        let use = CountingTimes.summaryUse(edges: [span.lowerBound, start, end])
+        let suspects = try await search(selector, in: span, use: use, storage).targets
+        guard !suspects.isEmpty else { return Coverage() }
+        let pods = try LabelMatcher.selector(including: Array(suspects))
+        return try await search(pods, in: span, use: nil, storage).times
+    }
+
+    /// Finds the selected targets whose scrapes kept failing while failures were ignored, and the times of that.
+    private func search(
+        _ selector: [LabelMatcher],
+        in span: ClosedRange<Int64>,
+        use: SummaryUse?,
+        _ storage: any TrafficStorage
+    ) async throws -> (targets: Set<Labels>, times: Coverage) {
+        let (range, memory) = (TimeRange(after: span), storage.memory.part())
+        let source = try await storage.series(
+            [.metric("up")] + selector,
+            in: range,
+            use: use,
+            memory: memory
+        )
+        return try await storage.compute { check in
+            var (targets, found) = (Set<Labels>(), Coverage())
+            var reading = CounterReading(in: memory)
+            for instrument in try Instrument.all(in: source, memory, check: check) {
+                try check()
+                try reading.readTotal(of: instrument, within: range)
+                let outages = Self.outages(in: reading)
+                guard !outages.isEmpty else { continue }
+                for ignored in ignoredTimes(on: instrument.target) {
+                    for part in outages.flatMap(ignored.parts(within:)) {
+                        targets.insert(instrument.target)
+                        found.add(part)
+                    }
+                }
+            }
+            return (targets, found)
+        }
+    }
+
+    /// The entries of `times` for the pod groups that include `target`.
+    private func ignoredTimes(on target: Labels) -> [Coverage] {
+        let pod = Array(target.first(of: "pod").utf8)
+        return ([0] + Self.prefixLengths(of: pod)).compactMap {
+            times[Self.group(of: target, prefix: pod.prefix($0))]
+        }
+    }
+
+    /// The spans in which an `up` series stays at 0 for longer than it does when a pod starts or ends.
+    ///
+    /// A span includes the samples that a summary has omitted after a 0, because these may be 0 too.
+    private static func outages(in reading: CounterReading) -> [ClosedRange<Int64>] {
+        var spans = Coverage()
+        let points = reading.points
+        for index in points.indices.dropFirst() {
+            let (before, after) = (points[index - 1], points[index])
+            let isContinued = after.value == 0 && !after.followsMarker && !reading.beginsRun(index)
+            if before.value == 0, isContinued || after.followsOmitted {
+                spans.add(before.time...after.time)
+            }
+        }
+        // A summary may keep no two consecutive samples, and the scrape interval is then unknown.
+        let usual = CountingTimes.usualDelay(interval: reading.interval ?? 0)
+        return spans.spans.filter { $0.length >= usual }
+    }
+
+    /// The lengths of the prefixes of a pod's name that end with a hyphen, in ascending order.
+    private static func prefixLengths(of pod: [UInt8]) -> [Int] {
+        pod.indices.prefix(longestPodName).filter { pod[$0] == UInt8(ascii: "-") }.map { $0 + 1 }
+    }
+
+    private static func group(of target: Labels, prefix: ArraySlice<UInt8>) -> Labels {
+        target.setting("instance", to: "")
+            .setting("pod", to: String(decoding: prefix, as: UTF8.self))
+    }
+}

@@ -1,0 +1,133 @@
+import Ingestion
+import JSONCoding
+import MetricsModel
+import TestSupport
+import Testing
+
+@testable import Traffic
+
+/// One pod of the caller `web` is always scraped and has no failures, while the destination reports failures.
+@Suite struct AssumedRetriesTests {
+    private typealias Input = ServiceReportTests
+
+    /// What happens to a second target, while Istio's series are the same in all cases.
+    enum Cause: CaseIterable {
+        /// A pod of the caller keeps running, but its scrapes fail. The destination's failures are its requests.
+        case failedScrapes
+        /// A pod of the caller is removed after one failed scrape.
+        case removal
+        /// The scrapes of a pod of the caller fail, but only after the destination's failures have ended.
+        case laterFailedScrapes
+        case otherWorkload
+        case otherNamespace
+        /// The scrapes of the application's own metrics fail on a pod of the caller.
+        case otherJob
+    }
+
+    private static func target(
+        _ pod: String,
+        job: String = "envoy",
+        in namespace: String = "shop"
+    )
+        -> [(String, String)]
+    {
+        [("instance", pod + ":15090"), ("job", job), ("namespace", namespace), ("pod", pod)]
+    }
+
+    private static func up(
+        _ target: [(String, String)],
+        _ value: (Double) -> Double?
+    ) -> Input.Series {
+        (Labels(target + [("__name__", "up")]), Input.series([:], every: 30, value).samples)
+    }
+
+    /// - Parameters:
+    ///   - stop: The second of the last successful scrape of the second target.
+    ///   - failures: The seconds in which the destination reports failures; they begin after `stop`.
+    private static func series(
+        _ cause: Cause,
+        stop: Double,
+        failures: ClosedRange<Double>,
+        reporter: String
+    ) -> [Input.Series] {
+        let workload = reporter == "source" ? "web" : "waypoint"
+        let (first, second) = (target(workload + "-7c9f-a"), target(workload + "-7c9f-b"))
+        let failing: (Double) -> Double? = { $0 > stop ? 0 : 1 }
+        let other =
+            switch cause {
+            case .failedScrapes: up(second, failing)
+            case .removal: up(second) { $0 > stop + 30 ? nil : failing($0) }
+            case .laterFailedScrapes: up(second) { $0 > -300 ? 0 : 1 }
+            case .otherWorkload: up(target("mail-7c9f-b"), failing)
+            case .otherNamespace: up(target(workload + "-7c9f-b", in: "test"), failing)
+            case .otherJob: up(target(workload + "-7c9f-b", job: "application"), failing)
+            }
+        let destination = Labels(target("cart-1") + [("reporter", "destination")])
+        return [
+            other, up(first) { _ in 1 },
+            Input.series(Labels(first + [("reporter", reporter)])) { 1e6 + $0 },
+            Input.series(destination) { 1e6 + $0 },
+            Input.series(destination.setting("response_code", to: "503")) {
+                min(max($0, failures.lowerBound), failures.upperBound) - failures.lowerBound
+            },
+        ]
+    }
+
+    @Test(arguments: Cause.allCases, Effort.seeds(0..<6 as Range<UInt64>))
+    func `ignored failures have a warning only if a pod of their caller cannot be scraped`(
+        cause: Cause,
+        seed: UInt64
+    ) async throws {
+        var random = SeededGenerator(seed: seed)
+        let start = -30 * Double(Int.random(in: 40...110, using: &random))
+        let stop = start - 30 * Double(Int.random(in: 2...120, using: &random))
+        let end = start + 30 * Double(Int.random(in: 1...15, using: &random))
+        let (node, recorded) = (MeshNode(), MeshNode())
+        try await node.write(
+            Self.series(
+                cause,
+                stop: stop,
+                failures: start...end,
+                reporter: seed.isMultiple(of: 3) ? "waypoint" : "source"
+            )
+        )
+        var reports = [try await node.report()]
+        _ = await node.node.ingester.flushAll()
+        reports.append(try await node.report())
+        try await node.record(alsoIn: recorded)
+        reports.append(try await recorded.report())
+        let expected = cause == .failedScrapes ? "\(AssumedRetries.warning)" : ""
+        for (index, report) in reports.enumerated() {
+            #expect(report.row("cart")?.counts == [3600, 0], "report \(index)")
+            #expect(report.text(of: "warnings") == expected, "report \(index)")
+        }
+    }
+
+    /// A long range reads `up` from summaries first, which keep only the first scrape of an outage.
+    @Test(arguments: [(30.0, false), (60, false), (90, true), (1200, true)])
+    func `a long range finds the same outages in blocks as in memory`(
+        length: Double,
+        isOutage: Bool
+    ) async throws {
+        let node = MeshNode()
+        let series = Self.series(.removal, stop: 0, failures: -2400...(-2100), reporter: "source")
+        let up = Self.up(Self.target("web-5d8f-c")) { $0 > -2400 && $0 <= length - 2400 ? 0 : 1 }
+        try await node.write(series + [up])
+        var reports = [try await node.report(hours: 100)]
+        _ = await node.node.ingester.flushAll()
+        reports.append(try await node.report(hours: 100))
+        for report in reports {
+            #expect(report.text(of: "warnings").contains("up == 0") == isOutage)
+        }
+    }
+
+    @Test func `a pod that cannot be scraped causes no warning if no failure is ignored`()
+        async throws
+    {
+        let node = MeshNode()
+        try await node.write(
+            Self.series(.failedScrapes, stop: -3000, failures: 0...0, reporter: "source")
+        )
+        #expect(try await node.report().text(of: "warnings") == "")
+    }
+}
