@@ -1,16 +1,30 @@
 internal import ConfigurationText
 internal import MetricsModel
 
-/// Detects parameters that are meant to restrict a deletion, or only to preview it, but would have no effect.
+/// Detects parameters that are meant to restrict or preview a removal of samples, but would have no effect.
 ///
 /// Routes ignore unknown parameters, as in Prometheus, because clients and proxies add their own. But a route that
-/// ignored a misspelled `dry_run` or `start` would delete data that the client wants to keep.
+/// ignored a misspelled `dry_run` or `start` would delete data that the client wants to keep. A dry run that
+/// ignored a misspelled `retention_rules` would report on a policy other than the one that the client is about to set.
 enum IgnoredRestriction {
+    /// What a route does, which decides the parameters that it must not silently ignore.
+    enum Action {
+        case deletion
+        /// Shows the retention policy in force.
+        case retentionReport
+        /// Counts what a proposed retention policy would remove.
+        case retentionDryRun
+    }
+
     /// The parameter names that suggest a restriction, in lower case and without punctuation.
     private static let names = [
-        "dry", "preview", "simulate", "noop", "match", "matcher", "matchers", "selector",
-        "selectors", "extralabel", "extrafilters", "mint", "maxt", "olderthan",
+        "match", "matcher", "matchers", "selector", "selectors", "extralabel", "extrafilters",
+        "mint", "maxt", "olderthan",
     ]
+    /// The parameter names that ask for a preview.
+    private static let previewNames = ["dry", "preview", "simulate", "noop"]
+    /// The parameter names that suggest a retention policy, although they do not resemble `retention`.
+    private static let policyNames = ["rule", "rules", "period", "policy"]
     /// The words for the ends of a time range, which suggest a restriction if one of the `timeSuffixes` follows.
     private static let bounds = [
         "start", "begin", "from", "since", "after", "min", "end", "stop", "to", "until", "before",
@@ -24,7 +38,7 @@ enum IgnoredRestriction {
     /// It is in the year 2001, in milliseconds since the Unix epoch.
     private static let earliestTime: Int64 = 1_000_000_000_000
 
-    /// Throws a `bad_data` error if an undeclared parameter suggests a restriction, or names another tenant.
+    /// Throws a `bad_data` error if an undeclared parameter seems meant to restrict a deletion, or names another tenant.
     ///
     /// - Parameter hint: Tells the client what the route accepts.
     static func refuse(
@@ -32,18 +46,26 @@ enum IgnoredRestriction {
         of tenant: TenantID,
         hint: String
     ) throws {
-        for (name, value) in parameters.undeclared {
-            // A name begins with `amp;` if `&` was sent as `&amp;`.
-            let letters = name.prefix(100).trimmingPrefix("amp;").lowercased().filter(\.isLetter)
-            let isOtherTenant =
-                tenantNames.contains(letters) && !value.isEmpty && value != tenant.name
-            guard isOtherTenant || isRestriction(letters, value: value) else { continue }
-            throw APIError(
-                .badData,
-                "\"\(name.prefix(100))\" is not a parameter, so nothing is deleted; "
-                    + (isOtherTenant ? "the tenant of this request is \(tenant.name)" : hint)
-            )
+        guard let (name, advice) = first(in: parameters, of: tenant, for: .deletion, hint: hint)
+        else { return }
+        throw APIError(.badData, "\"\(name)\" is not a parameter, so nothing is deleted; \(advice)")
+    }
+
+    /// Returns a warning if an undeclared parameter seems meant to change a report, or names another tenant.
+    ///
+    /// A report changes nothing, so a warning is enough.
+    ///
+    /// - Parameter hint: Tells the client what the route accepts.
+    static func warnings(
+        in parameters: QueryParameterReader,
+        of tenant: TenantID,
+        for action: Action,
+        hint: String
+    ) -> [String] {
+        guard let (name, advice) = first(in: parameters, of: tenant, for: action, hint: hint) else {
+            return []
         }
+        return ["\"\(name)\" is not a parameter, so it is ignored; \(advice)"]
     }
 
     /// Throws a `bad_data` error if `end` is a past time in a smaller unit than seconds.
@@ -64,18 +86,55 @@ enum IgnoredRestriction {
         }
     }
 
+    /// The first undeclared parameter that seems meant to change the action, with advice for the client.
+    private static func first(
+        in parameters: QueryParameterReader,
+        of tenant: TenantID,
+        for action: Action,
+        hint: String
+    ) -> (name: Substring, advice: String)? {
+        for (name, value) in parameters.undeclared {
+            // A name begins with `amp;` if `&` was sent as `&amp;`.
+            let letters = name.prefix(100).trimmingPrefix("amp;").lowercased().filter(\.isLetter)
+            if tenantNames.contains(letters), !value.isEmpty, value != tenant.name {
+                return (name.prefix(100), "the tenant of this request is \(tenant.name)")
+            }
+            if changes(action, letters, value: value) { return (name.prefix(100), hint) }
+        }
+        return nil
+    }
+
+    /// Whether a parameter seems meant to change what the action does.
+    ///
     /// - Parameter letters: The name of the parameter, in lower case and without punctuation.
-    private static func isRestriction(_ letters: String, value: String) -> Bool {
+    private static func changes(_ action: Action, _ letters: String, value: String) -> Bool {
+        switch action {
+        case .deletion: isPreview(letters) || isRestriction(letters, value: value)
+        case .retentionReport: isPolicy(letters)
+        case .retentionDryRun: isPolicy(letters) || isRestriction(letters, value: value)
+        }
+    }
+
+    private static func isPreview(_ letters: String) -> Bool {
         // A name merely contains the word if a JSON body is read as a form.
-        if letters.contains("dryrun") || names.contains(letters) { return true }
+        letters.contains("dryrun") || previewNames.contains(letters)
+            || Suggestion.closest(to: letters, among: ["dryrun"]) != nil
+    }
+
+    private static func isRestriction(_ letters: String, value: String) -> Bool {
+        if names.contains(letters) { return true }
         if bounds.contains(where: { bound in timeSuffixes.contains { bound + $0 == letters } }) {
             return true
         }
-        switch Suggestion.closest(to: letters, among: ["dryrun", "start", "end"]) {
-        case nil: return false
-        case "dryrun": return true
+        guard Suggestion.closest(to: letters, among: ["start", "end"]) != nil else { return false }
         // Many short names, such as `env` and `id`, resemble `end`. So the value must be a timestamp too.
-        default: return TimeParameter.milliseconds(value) ?? 0 >= earliestTime
-        }
+        return TimeParameter.milliseconds(value) ?? 0 >= earliestTime
+    }
+
+    private static func isPolicy(_ letters: String) -> Bool {
+        // The delay decides when a policy takes effect, not what it removes.
+        guard letters != "retentionchangedelay" else { return false }
+        return letters.contains("retention") || policyNames.contains(letters)
+            || Suggestion.closest(to: letters, among: ["retention", "retentionrules"]) != nil
     }
 }

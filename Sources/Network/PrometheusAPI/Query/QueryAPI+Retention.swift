@@ -51,13 +51,20 @@ extension QueryAPI {
         _ parameters: QueryParameterReader
     ) async throws -> JSONBuffer {
         let tenant = try context.tenant
+        let ignored = IgnoredRestriction.warnings(
+            in: parameters,
+            of: tenant,
+            for: .retentionReport,
+            hint: "this route shows the retention in force; try another with retention/dry_run"
+        )
         let policy = limits.limits(for: tenant).retentionPolicy
         let pending = try await querier.storage.pendingChange(to: policy, of: tenant)
         return .success(
             Self.json(policy).appending([
                 "retention_change_delay": RetentionText.text(ofPeriod: policy.changeDelay),
                 "pending": pending.map(Self.json) ?? JSON.null,
-            ])
+            ]),
+            warnings: ignored
         )
     }
 
@@ -66,6 +73,12 @@ extension QueryAPI {
         _ parameters: QueryParameterReader
     ) async throws -> JSONBuffer {
         let tenant = try context.tenant
+        let ignored = IgnoredRestriction.warnings(
+            in: parameters,
+            of: tenant,
+            for: .retentionDryRun,
+            hint: "the parameters are retention_rules, retention, start and end"
+        )
         let current = limits.limits(for: tenant)
         let policy: RetentionPolicy
         do throws(RetentionText.Refusal) {
@@ -87,15 +100,16 @@ extension QueryAPI {
                 "series": loss.seriesCount, "samples": loss.sampleCount, "bytes": loss.size,
             ])
         }
+        let losses = await querier.lossWarnings(
+            for: TenantSet(tenant),
+            in: [try parameters.range()]
+        )
         return .success(
             [
                 "rules": rules, "has_more_series": preview.hasMoreSeries,
                 "stored_bytes": preview.storedSize,
             ],
-            warnings: await querier.lossWarnings(
-                for: TenantSet(tenant),
-                in: [try parameters.range()]
-            )
+            warnings: ignored + losses
         )
     }
 

@@ -240,6 +240,30 @@ import Testing
         }
     }
 
+    @Test func `the retention routes warn of ignored parameters that were meant for them`()
+        async throws
+    {
+        try await TestNode().serve { client in
+            for query in [
+                "/dry_run?retension=3d", "/dry_run?retentionRules=x", "/dry_run?rules=x",
+                "/dry_run?retention_period=3d", "/dry_run?from=1", "/dry_run?tenant=b",
+                "?retention=3d", "?retention_rules=x", "?tenant=b",
+            ] {
+                let answer = try await client.get("/api/v1/retention" + query)
+                #expect(answer.status == 200, "\(query)")
+                #expect(answer.body.contains("is not a parameter, so it is ignored"), "\(query)")
+            }
+            for query in [
+                "/dry_run?retention=3d&dry_run=1&retention_change_delay=0&timeout=30s&_=1",
+                "?start=1&end=2&tenant=anonymous&_=1",
+            ] {
+                let answer = try await client.get("/api/v1/retention" + query)
+                #expect(answer.status == 200, "\(query)")
+                #expect(!answer.body.contains("warnings"), "\(query)")
+            }
+        }
+    }
+
     @Test func `days have the counts of the catalog, and whether they are exact`() async throws {
         let node = TestNode()
         try await node.serve { client in
