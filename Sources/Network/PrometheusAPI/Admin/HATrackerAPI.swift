@@ -43,7 +43,8 @@ package struct HATrackerAPI: Sendable {
                     .init("replica", "the replica to elect", example: "a"),
                 ],
                 answers: [
-                    204: "the replica is elected",
+                    204:
+                        "the replica is elected; the header `X-Engram-Warning` says if this distributor has not seen it",
                     404: "the tenant has no such cluster",
                     503: "the store does not answer",
                 ],
@@ -81,22 +82,33 @@ package struct HATrackerAPI: Sendable {
                 "it has more than \(HAClusterID.maximumNameSize) bytes, or the character NUL"
             )
         }
+        let id = HAClusterID(tenant: tenant, cluster: cluster)
         do {
-            let isKnown = try await distributor.elect(
-                replica,
-                of: HAClusterID(tenant: tenant, cluster: cluster),
-                at: now()
-            )
+            let isKnown = try await distributor.elect(replica, of: id, at: now())
             guard isKnown else {
                 return .text(
                     "the tenant \(tenant) has no cluster \"\(cluster)\" of HA replicas\n",
                     status: .notFound
                 )
             }
-            return Response(status: .noContent)
+            var response = Response(status: .noContent)
+            response.addHeaders(forWarnings: warnings(electing: replica, of: id))
+            return response
         } catch {
             return .text("no replica was elected: \(error)\n", status: .serviceUnavailable)
         }
+    }
+
+    /// Returns a warning if this distributor has not seen the replica, because its name may be misspelled.
+    ///
+    /// Such an election is not refused, because the replica may send to other distributors, or may not have started yet.
+    private func warnings(electing replica: String, of id: HAClusterID) -> [String] {
+        let seen = distributor.haClusters.first { $0.cluster == id }?.replicas ?? []
+        if seen.contains(where: { ByteString($0.name) == ByteString(replica) }) { return [] }
+        return [
+            "this distributor has not seen the replica \"\(replica)\"; if the name is wrong, "
+                + "no samples of the cluster are stored until the next election"
+        ]
     }
 
     private static func tenant(_ parameters: QueryParameterReader) throws(APIError) -> TenantID {

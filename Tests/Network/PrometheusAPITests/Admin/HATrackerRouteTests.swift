@@ -117,6 +117,25 @@ import Testing
         }
     }
 
+    @Test func `electing a replica that has sent nothing succeeds with a warning`() async throws {
+        let warning = try #require(HTTPField.Name("X-Engram-Warning"))
+        try await TestNode(limits: Self.limits()).serve(authentication: .header) {
+            client async throws in
+            for replica in ["a", "b"] {
+                _ = try await client.push(Self.series(replica), tenant: "pair")
+            }
+            _ = try await client.push(Self.series("c", cluster: "us"), tenant: "pair")
+            for (replica, warns) in [("b", false), ("c", true), ("c", true), ("a", false)] {
+                let answer = try await client.post(
+                    Self.path + "?tenant=pair&cluster=eu&replica=\(replica)"
+                )
+                let text = answer.headers[warning] ?? ""
+                #expect(answer.status == 204)
+                #expect(text.contains("has not seen the replica") == warns, "\(replica)")
+            }
+        }
+    }
+
     @Test func `an operator elects a replica, and errors name the parameter`() async throws {
         try await TestNode(limits: Self.limits()).serve(authentication: .header) {
             client async throws in
