@@ -153,6 +153,7 @@ struct ServiceProcess {
         tokens?.remember(in: DataDirectory.failoverState(settings, of: configuration.executable))
         if let tokens { services.append(tokens) }
         if let keySet {
+            keySet.holdUntilFirstRead(readiness)
             await keySet.prepare()
             services.append(keySet)
         }

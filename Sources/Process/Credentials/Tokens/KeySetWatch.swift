@@ -8,7 +8,7 @@ internal import PromQL
 internal import ServiceLifecycle
 package import Settings
 internal import Synchronization
-internal import Telemetry
+package import Telemetry
 
 /// Keeps the keys for JSON Web Tokens up to date.
 ///
@@ -56,6 +56,16 @@ package final class KeySetWatch: Service {
 
     /// Requests a reload of the key set.
     package func reload() { wish.yield() }
+
+    /// Keeps the process unready until the first read of the key set has succeeded or failed.
+    ///
+    /// A failure ends the wait too, because other credentials work while the identity provider is unreachable.
+    package func holdUntilFirstRead(_ readiness: Readiness) {
+        readiness.follow("keys") { [self] in
+            let hasEnded = self.state.withLock { $0.bytes != nil || $0.failure != nil }
+            return hasEnded ? .ready : .notReady(reason: "reading the keys for JSON Web Tokens")
+        }
+    }
 
     /// Loads the key set before the server starts, if the set is in a file.
     ///

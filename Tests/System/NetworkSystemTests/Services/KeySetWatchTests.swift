@@ -3,6 +3,7 @@ import Foundation
 import Logging
 import ServiceLifecycle
 import SuiteScheduling
+import Telemetry
 import TestSupport
 import Testing
 
@@ -106,6 +107,28 @@ import Testing
         #expect(throws: AccessRefusal.notReady) {
             try watch.verifier.caller(presenting: "a.b.c", at: 0)
         }
+    }
+
+    @Test(arguments: [true, false])
+    func `a process is ready once the first read has ended, even if it failed`(
+        succeeds: Bool
+    ) async throws {
+        let issuer = try TestIssuer(keyID: "old")
+        let file = FileManager.default.temporaryDirectory
+            .appendingPathComponent("engram-keys-\(UUID().uuidString)")
+        defer { try? FileManager.default.removeItem(at: file) }
+        if succeeds {
+            try TestIssuer.keySet(issuer).write(to: file, atomically: true, encoding: .utf8)
+        }
+        let source = KeySetSource(location: file.path)
+        let watch = KeySetWatch(.open, source: source, logger: Self.logger)
+        let readiness = Readiness()
+        watch.holdUntilFirstRead(readiness)
+        #expect(readiness.report().body == "keys: reading the keys for JSON Web Tokens\n")
+        await watch.prepare()
+        #expect(readiness.isReady)
+        let token = try Self.token(issuer)
+        #expect(Self.isAccepted(token, by: watch) == succeeds)
     }
 
     @Test func `a file is in force at once, and a changed one soon`() async throws {
