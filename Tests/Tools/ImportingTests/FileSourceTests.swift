@@ -92,6 +92,18 @@ import TextFormats
         #expect(content.failures.map { $0.contains("line 4") } == [true], "\(content.failures)")
     }
 
+    @Test(arguments: ["", "# DDL\nCREATE DATABASE d\n# DML\n"], ["x\ny", "x\nstatus 500\ny"])
+    func `an Influx file is recognised if its first point has a line break in a string`(
+        header: String,
+        string: String
+    ) throws {
+        let text = header + "a note=\"\(string)\",value=1 1700000000000000000\n"
+        let content = try read(text.utf8, bufferSize: 4096)
+        #expect(content.description == "a file of Influx lines")
+        #expect(content.samples == ["a 1 @0"])
+        #expect(content.failures.isEmpty, "\(content.failures)")
+    }
+
     @Test(arguments: [
         "a 1 1700090000\na 2 1700000000\nb 3 1700000000\na 4 1700000001\n# EOF",
         "\u{feff}# by hand\r\n\r\na 1 1700090000000\r\na 2 1700000000000\r\nb 3 1700000000000\r\n"

@@ -43,14 +43,16 @@ package final class InfluxFormat: WriteFormat {
         self.extraLabels = extraLabels
     }
 
-    /// Whether a line is a valid point, not a comment or a blank line.
-    package static func isPoint(_ line: TextBytes) -> Bool {
+    /// Whether the text begins with a valid point, not with a comment or a blank line.
+    ///
+    /// Pass more than the first line, because a string field may contain line feeds.
+    package static func beginsWithPoint(_ text: TextBytes) -> Bool {
         var parser = InfluxLineParser(
             precision: .automatic,
             extraLabels: .empty,
             maximumLabels: WriteRequestLimits().maximumLabels
         )
-        var cursor = TextCursor(line)
+        var cursor = TextCursor(text)
         do { try parser.read(&cursor) } catch { return false }
         return !parser.fields.isEmpty
     }

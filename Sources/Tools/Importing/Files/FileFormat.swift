@@ -63,7 +63,8 @@ enum FileFormat {
             case .sample, .description, .end:
                 self = .text
                 return
-            case nil where InfluxFormat.isPoint(TextBytes(rebasing: line)):
+            case nil
+            where InfluxFormat.beginsWithPoint(TextBytes(rebasing: bytes[line.startIndex...])):
                 self = .influx
                 return
             case .nothing, nil: continue
