@@ -104,6 +104,36 @@ import TextFormats
         #expect(content.failures.isEmpty, "\(content.failures)")
     }
 
+    /// The file is several batches long, and nearly all of its line ends are inside strings that look like points.
+    @Test(arguments: Effort.seeds(0..<3 as Range<UInt64>))
+    func `an Influx point with line breaks in a string is not cut between batches`(
+        seed: UInt64
+    )
+        throws
+    {
+        var random = SeededGenerator(seed: seed)
+        let inner = "\nb value=7 \(Self.origin)"
+        let points = (0..<20).map { second in
+            let count = second == 10 ? 15_000 : Int.random(in: 0..<4000, using: &random)
+            let string = String(repeating: inner, count: count)
+            return "a note=\"\(string)\n\",value=1 \(Self.origin + Int64(second))\n"
+        }.joined()
+        let text = "a value=1 \(Self.origin + 20)\n" + points + "a value=5\n"
+        let content = try read(text.utf8, bufferSize: 4096)
+        #expect(content.samples == (0...20).map { "a 1 @\($0)" }.sorted())
+        let last = "line \(text.utf8.count { $0 == 0x0a }) has no timestamp"
+        #expect(content.failures.map { $0.contains(last) } == [true], "\(content.failures)")
+    }
+
+    @Test func `a missing quote in a long Influx file costs only its own line`() throws {
+        let rest = (1...60_000 as ClosedRange<Int64>).map { "a value=1 \(Self.origin + $0)\n" }
+            .joined()
+        let text = "a value=1 \(Self.origin)\na note=\"x \(Self.origin)\n" + rest
+        let content = try read(text.utf8, bufferSize: 4096)
+        #expect(content.series.map(\.samples.timestamps.count).reduce(0, +) == 60_001)
+        #expect(content.failures.map { $0.contains("line 2") } == [true], "\(content.failures)")
+    }
+
     @Test(arguments: [
         "a 1 1700090000\na 2 1700000000\nb 3 1700000000\na 4 1700000001\n# EOF",
         "\u{feff}# by hand\r\n\r\na 1 1700090000000\r\na 2 1700000000000\r\nb 3 1700000000000\r\n"

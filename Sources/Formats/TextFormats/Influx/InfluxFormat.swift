@@ -47,14 +47,26 @@ package final class InfluxFormat: WriteFormat {
     ///
     /// Pass more than the first line, because a string field may contain line feeds.
     package static func beginsWithPoint(_ text: TextBytes) -> Bool {
-        var parser = InfluxLineParser(
-            precision: .automatic,
-            extraLabels: .empty,
-            maximumLabels: WriteRequestLimits().maximumLabels
-        )
+        var parser = InfluxLineParser(maximumLabels: WriteRequestLimits().maximumLabels)
         var cursor = TextCursor(text)
         do { try parser.read(&cursor) } catch { return false }
         return !parser.fields.isEmpty
+    }
+
+    /// Returns where the point begins whose string field is still open at the end of `text`; nil if there is none.
+    ///
+    /// A reader that cuts a file into parts must not cut such a point, because a string field may contain line feeds.
+    package static func startOfOpenPoint(in text: TextBytes) -> Int? {
+        guard text.contains(UInt8(ascii: "\"")) else { return nil }
+        var parser = InfluxLineParser(maximumLabels: WriteRequestLimits().maximumLabels)
+        var cursor = TextCursor(text)
+        while !cursor.isAtEnd {
+            let start = cursor.position
+            try? parser.read(&cursor)
+            if parser.endedInString { return start }
+            cursor.position = cursor.lineEnd + 1
+        }
+        return nil
     }
 
     /// The string fields that were skipped while the body was read; nil if the body had none.

@@ -16,12 +16,18 @@ struct InfluxLineParser: ~Copyable {
     private(set) var timestampText = TextBytes.empty
     /// The number of line feeds inside the string fields of the last line, as far as it was parsed.
     private(set) var innerLineFeeds = 0
+    /// Whether the text ended inside a string field of the last line.
+    private(set) var endedInString = false
 
     private let precision: InfluxPrecision
     private let extraLabels: Labels
     private var labels: LabelList
 
-    init(precision: InfluxPrecision, extraLabels: Labels, maximumLabels: Int) {
+    init(
+        precision: InfluxPrecision = .automatic,
+        extraLabels: Labels = .empty,
+        maximumLabels: Int
+    ) {
         self.precision = precision
         self.extraLabels = extraLabels
         labels = LabelList(maximumCount: maximumLabels)
@@ -33,7 +39,7 @@ struct InfluxLineParser: ~Copyable {
     mutating func read(_ cursor: inout TextCursor) throws(LineFault) {
         fields.removeAll(keepingCapacity: true)
         labels.removeAll()
-        (timestamp, innerLineFeeds) = (nil, 0)
+        (timestamp, innerLineFeeds, endedInString) = (nil, 0, false)
         cursor.skipIndentation()
         guard cursor.next != .lineFeed, cursor.next != UInt8(ascii: "#") else { return }
         let start = cursor.position
@@ -120,6 +126,7 @@ struct InfluxLineParser: ~Copyable {
         var rest = cursor
         rest.position += 1
         let string = rest.takeQuoted()?.bytes
+        endedInString = string == nil
         guard let string, Self.endsValue(rest.next) else {
             throw cursor.fault("the string has no closing quote at its end")
         }

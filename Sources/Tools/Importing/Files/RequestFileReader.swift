@@ -28,7 +28,7 @@ struct RequestFileReader: ~Copyable {
     }
 
     mutating func readInflux(_ lines: FileLines) throws {
-        var (batch, first): ([UInt8], Int) = ([], 1)
+        var (batch, first, fullSize): ([UInt8], Int, Int) = ([], 1, Self.batchSize)
         try lines.read(for: context) { line, _ in
             if line.bytes.count > TextFileReader.maximumLineSize {
                 context.fail(
@@ -43,11 +43,25 @@ struct RequestFileReader: ~Copyable {
                 batch += line.bytes
             }
             batch.append(0x0a)
-            guard batch.count >= Self.batchSize else { return }
+            guard batch.count >= fullSize else { return }
+            let open = Self.removeOpenPoint(from: &batch)
             try readInflux(batch, from: first)
-            (batch, first) = ([], line.number + 1)
+            first = line.number + 1 - open.count { $0 == 0x0a }
+            (batch, fullSize) = (open, open.count + Self.batchSize)
         }
         try readInflux(batch, from: first)
+    }
+
+    /// Removes and returns the lines of a point that continues after the batch.
+    ///
+    /// If these lines exceed the maximum size of a line, they stay in the batch, and their first line is reported as
+    /// lacking a closing quote.
+    private static func removeOpenPoint(from batch: inout [UInt8]) -> [UInt8] {
+        guard let start = batch.withUnsafeBufferPointer(InfluxFormat.startOfOpenPoint(in:)),
+            batch.count - start <= TextFileReader.maximumLineSize
+        else { return [] }
+        defer { batch.removeSubrange(start...) }
+        return Array(batch[start...])
     }
 
     private mutating func readInflux(_ batch: [UInt8], from first: Int) throws {
