@@ -401,6 +401,23 @@ import Testing
         #expect(try await bench.values("a", at: 1) == (isHeld ? [0] : []))
     }
 
+    @Test(arguments: [false, true])
+    func `an alert over a stopped recording is held for at most a day`(
+        searchFails: Bool
+    ) async throws {
+        var bench = try Bench(
+            up: "0x3",
+            "  - {alert: A, expr: up == 0}\n  - {alert: B, expr: absent(up)}\n"
+        )
+        if searchFails { bench.reader = RecentReader(tenant: bench.tenant) }
+        bench.options.mayLackRecording = { _ in true }
+        for hour in 0...26 as ClosedRange<Int64> {
+            _ = try await bench.evaluate(hour * 60, sentUntil: hour * 60)
+            let names = bench.alerts.map { $0.labels.value(of: "alertname") ?? "" }
+            #expect(names == [hour <= 24 ? "A" : "B"], "after \(hour) hours")
+        }
+    }
+
     @Test func `an alert goes on if its recording catches up during the evaluation`() async throws {
         var bench = try Bench(up: "0x3", "  - {alert: A, expr: up == 0}\n")
         bench.options.mayLackRecording = { _ in true }

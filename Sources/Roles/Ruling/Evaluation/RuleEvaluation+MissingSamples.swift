@@ -18,6 +18,10 @@ extension RuleEvaluation {
     static let silence: Int64 = 30_000
     /// The maximum time for which rules wait for a sender that is down, in milliseconds.
     static let maximumSilence: Int64 = 3_600_000
+    /// The maximum time for which alerts wait for a recording that an outage has stopped, in milliseconds.
+    ///
+    /// It is longer than ``maximumSilence``, so that an outage of the store that lasts for hours resolves no alert.
+    static let maximumRecordingGap: Int64 = 24 * 3_600_000
 
     /// The value that ``RuleState/gapSearchStart`` gets if this evaluation finds no missing samples.
     ///
@@ -44,7 +48,10 @@ extension RuleEvaluation {
             state.gapSearchStart = gapSearchStart
             return missing
         }
-        guard let mayLackRecording = options.mayLackRecording else { return nil }
+        // The wait begins one interval after `gapSearchStart` at the earliest, with the next evaluation.
+        guard let mayLackRecording = options.mayLackRecording,
+            gapSearchStart > sampleTime - interval - Self.maximumRecordingGap
+        else { return nil }
         for selector in rule.selectors {
             guard let name = selector.metric, mayLackRecording(name),
                 await hasStopped(selector, state)
