@@ -1,6 +1,7 @@
 import ClusterInterface
 import MetricsModel
 import RemoteWrite
+import Scheduling
 import TestSupport
 import Testing
 
@@ -175,6 +176,75 @@ import Testing
             Issue.record("\(String(describing: error))")
             return
         }
+    }
+
+    /// A distributor that allows 100 kB in flight, and rules that add 2 kB to each series.
+    private static func growing(
+        maximumBodySize: Int = 1_000_000
+    ) throws -> (Distributor, TenantLimits) {
+        let cluster = TestCluster(ingesters: 1, replicationFactor: 1) {
+            $0.maximumInFlightBytes = 100_000
+            $0.requestLimits.maximumBodySize = maximumBodySize
+        }
+        let adding = Self.rule {
+            ($0.targetLabel, $0.replacement) = ("added", String(repeating: "x", count: 2000))
+        }
+        return (cluster.distributor, try Self.limits([adding]))
+    }
+
+    private static func receive(by distributor: Distributor) throws -> ReceivedRequest {
+        try TestCluster.request(series: 0..<200).compressed.withUnsafeBytes { body in
+            try distributor.receive(
+                body,
+                by: RemoteWriteReader(.one),
+                of: .anonymous,
+                bounds: distributor.settings.requestLimits
+            )
+        }
+    }
+
+    @Test(arguments: [(1_000_000, false), (300_000, true)])
+    func `labels beyond the in-flight limit are not written, but count towards the size limit`(
+        maximumBodySize: Int,
+        isTooLarge: Bool
+    ) throws {
+        let (distributor, limits) = try Self.growing(maximumBodySize: maximumBodySize)
+        let other = try distributor.reserve(1, of: .anonymous)
+        defer { withExtendedLifetime(other) {} }
+        let request = try Self.receive(by: distributor)
+        let error = #expect(throws: PushError.self) {
+            _ = try distributor.prepare(
+                request,
+                tenant: .anonymous,
+                now: TestCluster.now,
+                limits: limits
+            )
+        }
+        switch error {
+        case .tooLarge?: #expect(isTooLarge)
+        case .overloaded?: #expect(!isTooLarge)
+        default: Issue.record("\(String(describing: error))")
+        }
+        let writtenSize = request.scratch.series.sideSize
+        #expect(writtenSize < 100_000)
+    }
+
+    @Test func `a lone request may relabel beyond the in-flight limit, and is charged exactly`()
+        throws
+    {
+        let (distributor, limits) = try Self.growing()
+        let request = try Self.receive(by: distributor)
+        let otherSize = request.reservation.size - request.scratch.series.sideSize
+        let write = try distributor.prepare(
+            request,
+            tenant: .anonymous,
+            now: TestCluster.now,
+            limits: limits
+        )
+        let writtenSize = request.scratch.series.sideSize
+        #expect(write.rowCount == 200)
+        #expect(writtenSize > 400_000)
+        #expect(request.reservation.size == otherSize + writtenSize)
     }
 
     @Test func `the cache keeps results by tenant and rules, up to its limit`() {

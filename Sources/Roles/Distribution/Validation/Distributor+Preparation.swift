@@ -35,13 +35,15 @@ extension Distributor {
         // through the failover buffer never counts against the rate limit.
         if case .byElection = admission { try checkRate(of: scratch, preparation) }
         if masks.isEmpty { preparation.fingerprint(scratch) }
-        let receivedSize = scratch.series.sideSize
-        let maximumSize = receivedSize + settings.requestLimits.maximumBodySize
-        try preparation.relabel(scratch, cache: relabeled, maximumSize: maximumSize)
+        var budget = RelabelBudget(for: request, settings)
+        try preparation.relabel(scratch, cache: relabeled, budget: &budget)
         let (seed, salt) = (preparation.seed, preparation.salt)
         if masks.isEmpty { masks = knownMasks(preparation) }
-        try preparation.writeLabels(of: scratch, masks: masks, maximumSize: maximumSize)
-        try grow(request.reservation, by: scratch.series.sideSize - receivedSize)
+        try preparation.writeLabels(of: scratch, masks: masks, budget: &budget)
+        budget.releaseUnused()
+        if let shortage = budget.shortage {
+            throw overloaded("bytes of requests in flight", shortage)
+        }
         do throws(WireError) {
             try preparation.run(on: scratch, masks: masks) { fingerprint in
                 known.mask(of: fingerprint, tenant: seed, salt: salt)

@@ -19,11 +19,11 @@ extension WritePreparation {
 
     /// Applies the relabelling rules, and replaces each row's fingerprint with the fingerprint of its new labels.
     ///
-    /// - Parameter maximumSize: The maximum total size in bytes of the new labels of all rows.
+    /// - Parameter budget: Limits the total size of the new labels, and charges for them.
     mutating func relabel(
         _ scratch: WriteScratch,
         cache: RelabelCache,
-        maximumSize: Int
+        budget: inout RelabelBudget
     ) throws(PushError) {
         guard let relabeling = limits.relabeling else { return }
         let sent = columns.fingerprints
@@ -39,12 +39,17 @@ extension WritePreparation {
                 fates[row] = .relabeled
             case nil:
                 guard
-                    let (fate, isCanonical) = relabel(row, of: scratch, by: relabeling)
+                    let (fate, isCanonical) = relabel(
+                        row,
+                        of: scratch,
+                        by: relabeling,
+                        budget: &budget
+                    )
                 else { continue }
                 // Cache the result only if the labels arrived in canonical form. Other labels must be sorted in every
                 // request, which a cache hit would skip.
                 if isCanonical { learned.append((sent[row], fate)) }
-                try Self.checkSize(of: scratch, maximumSize)
+                try budget.checkSize()
             }
         }
         cache.note(learned, tenant: seed, salt: relabeling.salt)
@@ -54,12 +59,12 @@ extension WritePreparation {
     mutating func writeLabels(
         of scratch: WriteScratch,
         masks: [UInt64],
-        maximumSize: Int
+        budget: inout RelabelBudget
     ) throws(PushError) {
         guard let relabeling = limits.relabeling else { return }
         for row in fates.indices where fates[row] == .relabeled && masks[row] == 0 {
-            _ = relabel(row, of: scratch, by: relabeling)
-            try Self.checkSize(of: scratch, maximumSize)
+            _ = relabel(row, of: scratch, by: relabeling, budget: &budget)
+            try budget.checkSize()
         }
     }
 
@@ -92,7 +97,8 @@ extension WritePreparation {
     private mutating func relabel(
         _ row: Int,
         of scratch: WriteScratch,
-        by relabeling: Relabeling
+        by relabeling: Relabeling,
+        budget: inout RelabelBudget
     ) -> (fate: RelabelCache.Fate, isCanonical: Bool)? {
         let isCanonical: Bool
         do throws(SeriesKeyError) {
@@ -108,22 +114,13 @@ extension WritePreparation {
         let hasChanged = scratch.series.withKey(ofRow: row) { key in
             labels.key.withUnsafeBytes { !$0.elementsEqual(key) }
         }
-        if hasChanged { scratch.series.replaceKey(ofRow: row, with: labels) }
+        if hasChanged, budget.reserve(labels.key.count) {
+            scratch.series.replaceKey(ofRow: row, with: labels)
+        }
         let fingerprint = Fingerprint(seed: seed, labels: labels)
         columns.fingerprints[row] = fingerprint
         fates[row] = .final
         return (.stored(fingerprint), isCanonical)
-    }
-
-    private static func checkSize(
-        of scratch: WriteScratch,
-        _ maximumSize: Int
-    ) throws(PushError) {
-        guard scratch.series.sideSize <= maximumSize else {
-            throw .tooLarge(
-                "its labels have more than \(maximumSize) bytes after limits.metricRelabelConfigs"
-            )
-        }
     }
 }
 
