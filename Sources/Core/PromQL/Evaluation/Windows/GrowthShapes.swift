@@ -185,16 +185,28 @@ final class GrowthShapes: Sendable {
     }
 
     /// Makes a shape and keeps it if there is room.
-    private func make(
+    ///
+    /// Several threads may make the same shape at once. Only the first shape is kept and stays charged.
+    func make(
         _ timestamps: UnsafeBufferPointer<Int64>,
         _ hash: UInt64
     ) -> GrowthShape? {
         let size = windows.grid.count * GrowthShape.stepSize + timestamps.count * 8
         guard state.withLock({ charge(size, &$0) }) else { return nil }
         let shape = GrowthShape(timestamps: Array(timestamps), windows: windows, isRate: isRate)
-        state.withLock { $0.shapes[hash] = shape }
-        return shape
+        let known = state.withLock { state -> GrowthShape? in
+            guard let known = state.shapes[hash] else {
+                state.shapes[hash] = shape
+                return nil
+            }
+            state.size -= size
+            return known
+        }
+        guard let known else { return shape }
+        memory.release(size)
+        return known.isShape(of: timestamps) ? known : nil
     }
+
     /// Charges `size` more bytes for the cache; returns false if there is no room for them.
     private func charge(_ size: Int, _ state: inout State) -> Bool {
         guard state.size + size <= Self.maximumSize, (try? memory.charge(size)) != nil else {
