@@ -6,6 +6,7 @@ extension Evaluation {
         let destination = try labelName(call.arguments[1], "destination", call)
         let source = string(call.arguments[3])
         let pattern = string(call.arguments[4])
+        if let error = encodingError(call.arguments[4], "regular expression", call) { throw error }
         guard let expression = try control.compiling(pattern, { try? RegularExpression(pattern) })
         else {
             throw .execution(
@@ -21,7 +22,8 @@ extension Evaluation {
             try vector(call.arguments[0], grid),
             destination,
             from: (text: replacement.utf8.count, labels: references),
-            matching: expression.instructionCount
+            matching: expression.instructionCount,
+            refusal: encodingError(call.arguments[2], "replacement", call)
         ) { labels in
             expression.captures(in: labels.value(of: source) ?? "").map(template.expand)
         }
@@ -38,7 +40,8 @@ extension Evaluation {
         return try relabeled(
             try vector(call.arguments[0], grid),
             destination,
-            from: (text: separator.utf8.count * sources.count, labels: sources.count)
+            from: (text: separator.utf8.count * sources.count, labels: sources.count),
+            refusal: sources.count > 1 ? encodingError(call.arguments[2], "separator", call) : nil
         ) { labels in
             sources.map { labels.value(of: $0) ?? "" }.joined(separator: separator)
         }
@@ -53,11 +56,13 @@ extension Evaluation {
     ///   - parts: An upper bound for the size of a new label value. The value consists of at most `text` bytes of fixed
     ///     text, and at most `labels` copies of label values of the element.
     ///   - instructionCount: The number of instructions of the regular expression that is run on a label value.
+    ///   - refusal: The error to throw if any element gets a new value; nil if the new values are valid.
     private func relabeled(
         _ columns: [SeriesColumn],
         _ destination: String,
         from parts: (text: Int, labels: Int),
         matching instructionCount: Int = 0,
+        refusal: EvaluationError?,
         _ value: (Labels) -> String?
     ) throws(EvaluationError) -> [SeriesColumn] {
         var stop = StopCheck(control)
@@ -71,6 +76,7 @@ extension Evaluation {
             try charge(most)
             defer { control.memory.release(most) }
             guard let text = value(labels) else { continue }
+            if let refusal { throw refusal }
             columns[index].labels = labels.setting(destination, to: text)
             if destination == Labels.metricName { columns[index].dropsName = false }
             try charge(columns[index].labels.key.count)
@@ -84,6 +90,23 @@ extension Evaluation {
         } catch {
             throw .outOfMemory(error)
         }
+    }
+
+    /// The error for a string literal that is not valid UTF-8; nil if the literal is valid.
+    ///
+    /// Label values are always valid UTF-8. Replacing the invalid bytes by U+FFFD would make different values equal.
+    private func encodingError(
+        _ argument: Expression,
+        _ role: String,
+        _ call: Call
+    ) -> EvaluationError? {
+        guard case .string(let literal) = argument.withoutParentheses,
+            let bytes = literal.invalidBytes
+        else { return nil }
+        return EvaluationError.execution(
+            message: "invalid UTF-8 in the \(role) of \(call.function.rawValue)(): "
+                + QuotedText.quote(bytes: bytes)
+        )
     }
 
     private func labelName(
