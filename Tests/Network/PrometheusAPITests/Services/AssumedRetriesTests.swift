@@ -19,19 +19,21 @@ import Testing
         /// The scrapes of a pod of the caller fail, but only after the destination's failures have ended.
         case laterFailedScrapes
         case otherWorkload
+        /// The name of the other workload begins with the name of the caller.
+        case similarWorkload
         case otherNamespace
         /// The scrapes of the application's own metrics fail on a pod of the caller.
         case otherJob
+        case otherPort
     }
 
     private static func target(
         _ pod: String,
         job: String = "envoy",
+        port: Int = 15090,
         in namespace: String = "shop"
-    )
-        -> [(String, String)]
-    {
-        [("instance", pod + ":15090"), ("job", job), ("namespace", namespace), ("pod", pod)]
+    ) -> [(String, String)] {
+        [("instance", "\(pod):\(port)"), ("job", job), ("namespace", namespace), ("pod", pod)]
     }
 
     private static func up(
@@ -59,6 +61,8 @@ import Testing
             case .removal: up(second) { $0 > stop + 30 ? nil : failing($0) }
             case .laterFailedScrapes: up(second) { $0 > -300 ? 0 : 1 }
             case .otherWorkload: up(target("mail-7c9f-b"), failing)
+            case .similarWorkload: up(target(workload + "-admin-7c9f-b"), failing)
+            case .otherPort: up(target(workload + "-7c9f-a", port: 9090), failing)
             case .otherNamespace: up(target(workload + "-7c9f-b", in: "test"), failing)
             case .otherJob: up(target(workload + "-7c9f-b", job: "application"), failing)
             }

@@ -14,31 +14,18 @@ struct AssumedRetries: Sendable {
     ///
     /// These samples show for how long the scrapes of a pod had already been failing.
     private static let lookback = 3 * Slots.minute
-    /// The longest name that Kubernetes allows for a pod, in bytes.
-    private static let longestPodName = 253
 
-    /// For each ``podGroup(of:caller:)``, the times at which failures beyond the group's own reports were ignored.
-    private var times: [Labels: Coverage] = [:]
+    /// For each group of pods, the times at which failures beyond the group's own reports were ignored.
+    private var times: [PodGroup: Coverage] = [:]
 
-    /// Returns labels that stand for all pods of the same workload and scrape job as `target`.
-    ///
-    /// An `up` series has no label for the workload, so the label `pod` of the result is the prefix that the names of
-    /// these pods share. The pods of a waypoint proxy are not named after the caller; they share all but the last part
-    /// of their names.
-    static func podGroup(of target: Labels, caller: String) -> Labels {
-        let pod = Array(target.first(of: "pod").utf8)
-        let workload = Array(caller.utf8) + [UInt8(ascii: "-")]
-        let lengths = prefixLengths(of: pod)
-        let isNamedAfterCaller = pod.starts(with: workload) && lengths.contains(workload.count)
-        let length = isNamedAfterCaller ? workload.count : lengths.last ?? 0
-        return group(of: target, prefix: pod.prefix(length))
-    }
-
-    mutating func add(_ ignored: Coverage, for groups: Set<Labels>, _ memory: MemoryAccount) throws
-    {
+    mutating func add(
+        _ ignored: Coverage,
+        for groups: Set<PodGroup>,
+        _ memory: MemoryAccount
+    ) throws {
         guard !ignored.isEmpty else { return }
         for group in groups {
-            try memory.charge(128 + group.key.count + 16 * ignored.spans.count)
+            try memory.charge(group.size + 16 * ignored.spans.count)
             times[group, default: Coverage()].add(ignored)
         }
     }
@@ -51,8 +38,8 @@ struct AssumedRetries: Sendable {
         let span = start - Self.lookback...end
         let groups = Array(times.keys)
         let selector =
-            try LabelMatcher.selector(including: groups.map { $0.setting("pod", to: "") })
-            + LabelMatcher.selector(of: "pod", prefixes: groups.map { $0.first(of: "pod") })
+            try LabelMatcher.selector(including: groups.map(\.labels))
+            + LabelMatcher.selector(of: "pod", prefixes: groups.map(\.prefix))
         // Summaries are cheap to read and show each scrape failure that follows a success, but not when the failures
         // end. So all samples are read only for the pods that the summaries cannot rule out.
         let use = CountingTimes.summaryUse(edges: [span.lowerBound, start, end])
@@ -84,7 +71,8 @@ struct AssumedRetries: Sendable {
                 try reading.readTotal(of: instrument, within: range)
                 let outages = Self.outages(in: reading)
                 guard !outages.isEmpty else { continue }
-                for ignored in ignoredTimes(on: instrument.target) {
+                for ignored in PodGroup.all(including: instrument.target).compactMap({ times[$0] })
+                {
                     for part in outages.flatMap(ignored.parts(within:)) {
                         targets.insert(instrument.target)
                         found.add(part)
@@ -92,14 +80,6 @@ struct AssumedRetries: Sendable {
                 }
             }
             return (targets, found)
-        }
-    }
-
-    /// The entries of `times` for the pod groups that include `target`.
-    private func ignoredTimes(on target: Labels) -> [Coverage] {
-        let pod = Array(target.first(of: "pod").utf8)
-        return ([0] + Self.prefixLengths(of: pod)).compactMap {
-            times[Self.group(of: target, prefix: pod.prefix($0))]
         }
     }
 
@@ -119,15 +99,5 @@ struct AssumedRetries: Sendable {
         // A summary may keep no two consecutive samples, and the scrape interval is then unknown.
         let usual = CountingTimes.usualDelay(interval: reading.interval ?? 0)
         return spans.spans.filter { $0.length >= usual }
-    }
-
-    /// The lengths of the prefixes of a pod's name that end with a hyphen, in ascending order.
-    private static func prefixLengths(of pod: [UInt8]) -> [Int] {
-        pod.indices.prefix(longestPodName).filter { pod[$0] == UInt8(ascii: "-") }.map { $0 + 1 }
-    }
-
-    private static func group(of target: Labels, prefix: ArraySlice<UInt8>) -> Labels {
-        target.setting("instance", to: "")
-            .setting("pod", to: String(decoding: prefix, as: UTF8.self))
     }
 }

@@ -1,5 +1,3 @@
-internal import MetricsModel
-
 /// The events that reporters have seen on one edge (a caller and a callee), for each cell (an interval of time).
 ///
 /// A reporter is a service mesh proxy that counts a request in its metrics. Reporters are ordered by rank, such as the
@@ -24,8 +22,8 @@ struct EdgeActivity {
     private static let mostAttempts = 11.0
 
     var times = ReportedTimes()
-    /// The pods of the reporters; see ``AssumedRetries/podGroup(of:caller:)``.
-    var podGroups: Set<Labels> = []
+    /// The pods that run the reporters.
+    var podGroups: Set<PodGroup> = []
     /// For each cell, the events of the samples whose timestamps lie in that cell.
     private var exact: [Events]
     /// For each cell, an upper bound on the events that another reporter could count in that cell.

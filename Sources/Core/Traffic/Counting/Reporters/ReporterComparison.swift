@@ -105,13 +105,8 @@ struct ReporterComparison {
         for (entry, growth) in members {
             try check()
             let (reach, isFailure) = (max(reach, growth.interval), entry.isFailure)
-            // The charge for the instrument's labels also covers this group.
-            activity.podGroups.insert(
-                AssumedRetries.podGroup(
-                    of: entry.instrument.target,
-                    caller: entry.report.flow.caller.name
-                )
-            )
+            let group = PodGroup(of: entry.instrument.target, caller: entry.report.flow.caller.name)
+            if activity.podGroups.insert(group).inserted { try memory.charge(group.size) }
             try forEachStep(of: (entry, growth)) {
                 activity.add($1, isFailure: isFailure, of: $0, in: cells, reach: reach)
             }
