@@ -125,13 +125,21 @@ import TextFormats
         #expect(content.failures.map { $0.contains(last) } == [true], "\(content.failures)")
     }
 
-    @Test func `a missing quote in a long Influx file costs only its own line`() throws {
-        let rest = (1...60_000 as ClosedRange<Int64>).map { "a value=1 \(Self.origin + $0)\n" }
-            .joined()
-        let text = "a value=1 \(Self.origin)\na note=\"x \(Self.origin)\n" + rest
+    @Test(arguments: ["", "y\" 1700000002"])
+    func `the lines of an Influx string that is cut off are not stored`(end: String) throws {
+        let text = "a value=1 1700000000\na note=\"x\nb value=7 1700000001\n" + end
         let content = try read(text.utf8, bufferSize: 4096)
-        #expect(content.series.map(\.samples.timestamps.count).reduce(0, +) == 60_001)
-        #expect(content.failures.map { $0.contains("line 2") } == [true], "\(content.failures)")
+        #expect(content.samples == ["a 1 @0"])
+        #expect(content.failures.last?.hasPrefix("line 2 and all later lines") == true)
+    }
+
+    @Test(arguments: ["\n", " "])
+    func `an Influx file with a string beyond the limit is refused`(separator: String) throws {
+        let string = String(repeating: separator + "b value=7 1700000001", count: 70_000)
+        let text = "a value=1 1700000000\na note=\"\(string)\",value=2 1700000002\n"
+        #expect(throws: FileError.pointTooLong(line: 2, limit: 1 << 20)) {
+            try read(text.utf8, bufferSize: 4096)
+        }
     }
 
     @Test(arguments: [

@@ -8,6 +8,8 @@ package enum FileError: Error, Equatable, CustomStringConvertible {
     case nativeExport
     case indentedJSON
     case lineTooLong(number: Int, limit: Int)
+    /// An Influx point with a string field is too long, so the start of the next point is unknown.
+    case pointTooLong(line: Int, limit: Int)
 
     package var description: String {
         switch self {
@@ -24,6 +26,8 @@ package enum FileError: Error, Equatable, CustomStringConvertible {
         case .lineTooLong(let number, let limit):
             "line \(number) has more than \(limit) bytes; VictoriaMetrics' export has shorter ones "
                 + "with max_rows_per_line=100000"
+        case .pointTooLong(let line, let limit):
+            "the point in line \(line) has more than \(limit) bytes, or its string lacks the closing quote"
         }
     }
 }

@@ -27,13 +27,19 @@ struct RequestFileReader: ~Copyable {
         }
     }
 
+    /// Reads a file of Influx points.
+    ///
+    /// A string field may contain line feeds, and its lines may look like points. So the lines that follow an opening
+    /// quote are never decoded before the next quote is found.
     mutating func readInflux(_ lines: FileLines) throws {
+        let limit = TextFileReader.maximumLineSize
         var (batch, first, fullSize): ([UInt8], Int, Int) = ([], 1, Self.batchSize)
         try lines.read(for: context) { line, _ in
-            if line.bytes.count > TextFileReader.maximumLineSize {
-                context.fail(
-                    "line \(line.number) has more than \(TextFileReader.maximumLineSize) bytes"
-                )
+            if line.bytes.count > limit {
+                guard !line.bytes.contains(UInt8(ascii: "\"")) else {
+                    throw FileError.pointTooLong(line: line.number, limit: limit)
+                }
+                context.fail("line \(line.number) has more than \(limit) bytes")
             } else if !line.hasEnd {
                 context.fail(
                     "line \(line.number) may be cut off in its timestamp; if it is whole, add a line end"
@@ -44,27 +50,30 @@ struct RequestFileReader: ~Copyable {
             }
             batch.append(0x0a)
             guard batch.count >= fullSize else { return }
-            let open = Self.removeOpenPoint(from: &batch)
-            try readInflux(batch, from: first)
-            first = line.number + 1 - open.count { $0 == 0x0a }
-            (batch, fullSize) = (open, open.count + Self.batchSize)
+            try readWholePoints(of: &batch, from: &first)
+            guard batch.count <= limit else {
+                throw FileError.pointTooLong(line: first, limit: limit)
+            }
+            fullSize = batch.count + Self.batchSize
         }
-        try readInflux(batch, from: first)
+        try readWholePoints(of: &batch, from: &first)
+        guard !batch.isEmpty else { return }
+        context.fail(
+            "line \(first) and all later lines are left out, because a string does not end"
+        )
     }
 
-    /// Removes and returns the lines of a point that continues after the batch.
+    /// Decodes and removes the points of `batch`, except a last point whose string field is still open.
     ///
-    /// If these lines exceed the maximum size of a line, they stay in the batch, and their first line is reported as
-    /// lacking a closing quote.
-    private static func removeOpenPoint(from batch: inout [UInt8]) -> [UInt8] {
-        guard let start = batch.withUnsafeBufferPointer(InfluxFormat.startOfOpenPoint(in:)),
-            batch.count - start <= TextFileReader.maximumLineSize
-        else { return [] }
-        defer { batch.removeSubrange(start...) }
-        return Array(batch[start...])
+    /// - Parameter first: The number of the first line of `batch`, before and after the call.
+    private mutating func readWholePoints(of batch: inout [UInt8], from first: inout Int) throws {
+        let end = batch.withUnsafeBufferPointer(InfluxFormat.startOfOpenPoint(in:)) ?? batch.count
+        try readInflux(batch[..<end], from: first)
+        first += batch[..<end].count { $0 == 0x0a }
+        batch.removeFirst(end)
     }
 
-    private mutating func readInflux(_ batch: [UInt8], from first: Int) throws {
+    private mutating func readInflux(_ batch: ArraySlice<UInt8>, from first: Int) throws {
         let format = InfluxFormat(precision: nil, now: nil, firstLine: first)
         try batch.withUnsafeBytes { try read($0, as: format, place: "the part from line \(first)") }
         if format.skippedStrings != nil { context.note("string fields are left out") }
