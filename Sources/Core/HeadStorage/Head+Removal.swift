@@ -54,10 +54,11 @@ extension Head {
             && freeNumbers.count >= records.count / 3
     }
 
-    /// Renumbers the series without gaps and frees the unused records, if at least a third of the records are unused.
+    /// Renumbers the series without gaps, and frees the unused records.
     ///
-    /// Does nothing while a cut is pending or being freed, because a cut lists its series by number. References to series
-    /// that were moved are no longer valid, and the log has to define these series again.
+    /// The method does nothing unless the records take more than one page, and at least a third of them are unused. It
+    /// also does nothing while a cut is pending or being freed, because a cut lists its series by number. References to
+    /// series that were moved are no longer valid, and the log has to define these series again.
     ///
     /// - Parameter moved: Called with the old and the new reference of each series that is moved.
     package mutating func compactSeries(

@@ -5,7 +5,7 @@ internal import NIOCore
 internal import Querying
 internal import Scheduling
 
-/// Runs the handler of every route on the threads of its tenant, and charges the tenant for its request and response.
+/// Charges a tenant for each request and response, and runs the tenant's reads on the tenant's threads.
 ///
 /// Routes therefore need not handle scheduling or this accounting. This middleware runs after the ``CallerMiddleware``.
 struct ResourceMiddleware: RouterMiddleware {

@@ -21,9 +21,9 @@ struct Fetcher: Sendable {
     var summaryUse: SummaryUse?
     /// Aborts the fetch if the query turns out to be large; nil if this querier runs the query regardless of its size.
     var probe: SizeProbe?
-    /// The store of tenants' deletions; nil if there are none.
+    /// The store from which deletion requests are read; if it is nil, ``knownDeletions`` applies instead.
     var deletions: (any DeletionStore)?
-    /// The deletions to use if `deletions` is nil.
+    /// The deletion requests to apply without reading the store, such as the cached ones during a database outage.
     var knownDeletions: [SeriesDeletion] = []
     /// The cache of compiled selectors of deletions and of earlier retention policies, which all fetches of one read
     /// share; nil outside a read.

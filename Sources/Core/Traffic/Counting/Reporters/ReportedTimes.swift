@@ -6,7 +6,7 @@ struct ReportedTimes {
     /// The bytes of memory charged for each span of ``coverage``, including an entry of `firstFailures`.
     static let bytesPerSpan = 64
 
-    /// The time spans whose events the samples include.
+    /// The time spans in which no request is missing from the reporters' samples.
     ///
     /// Each span is widened by one scrape interval at both ends, because reporters are scraped at different times.
     private(set) var coverage = Coverage()
