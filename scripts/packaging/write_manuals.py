@@ -42,7 +42,8 @@ def roff(help_text: str) -> Iterator[str]:
             title, first = heading[1].capitalize(), heading[2]
             lines[:1] = [" " * heading.start(2) + first] if first else []
         if title == "Usage":
-            for line in lines:
+            # A line that is indented by 11 spaces continues the line before it.
+            for line in re.sub(r"\n {11}(?=\S)", " ", "\n".join(lines)).splitlines():
                 entry = ENTRY.fullmatch(line)
                 if entry and entry[2]:
                     yield f".TP\n.B {escaped(entry[1])}\n{escaped(entry[2])}"

@@ -48,7 +48,7 @@ package struct EngramCommand: AsyncParsableCommand {
         } catch {
             // Print errors here rather than through the parser, because the parser would not escape control characters
             // in quoted files and responses.
-            let (code, text) = (exitCode(for: error), fullMessage(for: error))
+            let (code, text) = (exitCode(for: error), printedMessage(for: error))
             if !text.isEmpty, code.isSuccess {
                 print(text)
             } else if !text.isEmpty {
@@ -57,6 +57,11 @@ package struct EngramCommand: AsyncParsableCommand {
             // Avoid the parser's `exit`, which would run the exit handlers of libraries.
             Machine.ExitCode.exit(status: code.rawValue)
         }
+    }
+
+    /// The help text or error message that is printed for an error, with wrapped usage lines.
+    static func printedMessage(for error: any Error) -> String {
+        UsageText.wrapped(in: fullMessage(for: error))
     }
 
     /// Reorders the arguments for the parser, so that configuration flags follow a `--`; see ``ConfigurationFlags``.

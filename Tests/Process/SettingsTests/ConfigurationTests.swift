@@ -216,9 +216,17 @@ import Testing
         #expect(text.contains("--querier-lookback-delta DURATION\n"))
         #expect(text.contains("Default: 5m."))
         #expect(!text.contains("--ingester-wal-sync"))
-        #expect(text.split(separator: "\n").allSatisfy { $0.count <= 120 })
         let version = try load(.querier, ["--version"]).action
         #expect(version == .print("engram-querier \(BuildInformation.summary)\n"))
+    }
+
+    @Test func `the help of every executable fits in 80 columns`() {
+        for executable in Executable.allCases {
+            for line in HelpText.text(for: executable).split(separator: "\n") where line.count > 80
+            {
+                #expect(line.split(separator: " ").count == 1, "\(executable.name): \(line)")
+            }
+        }
     }
 
     @Test func `check-config prints the configuration`() throws {

@@ -24,7 +24,8 @@ import Testing
             try command.run()
         } catch {
             return (
-                EngramCommand.fullMessage(for: error), EngramCommand.exitCode(for: error).rawValue
+                EngramCommand.printedMessage(for: error),
+                EngramCommand.exitCode(for: error).rawValue
             )
         }
         throw TestError()
@@ -303,6 +304,27 @@ import Testing
         }
         #expect(!script.text.contains("section-some-key"))
         #expect(!script.text.contains("help help"), "a command is there twice")
+    }
+
+    @Test func `the help of every command fits in 80 columns`() {
+        var commands: [any ParsableCommand.Type] = EngramCommand.configuration.subcommands
+        while let command = commands.popLast() {
+            commands += command.configuration.subcommands
+            // Without `columns`, the parser would use the width of the terminal that runs the test.
+            let help = EngramCommand.helpMessage(for: command, includeHidden: false, columns: 80)
+            for line in UsageText.wrapped(in: help).split(separator: "\n") where line.count > 80 {
+                #expect(line.split(separator: " ").count == 1, "\(command): \(line)")
+            }
+        }
+    }
+
+    @Test func `a long usage line is wrapped between options`() throws {
+        let usage = """
+            USAGE: engram migrate [--config <file>] [--check-config]
+                       [--section-some-key <value> ...]
+            """
+        let text = try end(["help", "migrate"]).text
+        #expect(text.contains(usage), "\(text)")
     }
 
     @Test func `no help text is wrapped twice`() {

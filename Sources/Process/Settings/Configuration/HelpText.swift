@@ -3,7 +3,7 @@ internal import ConfigurationText
 /// The text of `--help`.
 enum HelpText {
     /// Longest line, unless one word is longer.
-    static let width = 96
+    static let width = 80
 
     /// Usage, general options, and every key of the executable with its default.
     static func text(for executable: Executable) -> String {
@@ -23,8 +23,9 @@ enum HelpText {
         }
         text += """
 
-            Keys. Each can also be an environment variable (ENGRAM_HTTP_LISTEN for --http-listen) or a
-            line of the file (http.listen). Flags override variables, and variables override the file.
+            Keys. Each can also be an environment variable (ENGRAM_HTTP_LISTEN for
+            --http-listen) or a line of the file (http.listen). Flags override variables,
+            and variables override the file.
 
             """
         for key in ConfigurationKey.all(for: executable) {

@@ -10,7 +10,8 @@ struct QueryCommand: ServerCommand {
         usage: """
             engram query '<promql>' [<options>]
             engram query '<promql>' --since DURATION [<options>]
-            engram query '<promql>' --start TIME [--end TIME] [--step DURATION] [<options>]
+            engram query '<promql>' --start TIME [--end TIME] [--step DURATION]
+                [<options>]
             """,
         discussion: """
             Without a time, the query is evaluated now.
