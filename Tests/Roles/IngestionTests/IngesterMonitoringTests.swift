@@ -5,8 +5,8 @@ import Testing
 
 @testable import Ingestion
 
-/// What operators want to know of an ingester.
-@Suite(.timeLimit(.minutes(1))) struct SignalTests {
+/// An ingester reports its use of limits and its oldest sample that is not flushed.
+@Suite(.timeLimit(.minutes(1))) struct IngesterMonitoringTests {
     private let start = Fixture.start
 
     @Test func `series in memory are compared with each limit that a tenant has`() async throws {

@@ -4,7 +4,7 @@ import Testing
 import YAMLCoding
 
 /// Random documents; a failure names the seed and the text.
-@Suite struct PropertyTests {
+@Suite struct RandomDocumentTests {
     private static let pieces = [
         "a", "b", "\u{e9}", "e\u{301}", " ", "  ", "\n", "\n\n", "\r", "\t", "\0", "\u{85}",
         "\u{2028}",

@@ -4,7 +4,7 @@ import RemoteWrite
 import TestSupport
 import Testing
 
-@Suite struct PropertyTests {
+@Suite struct GeneratedRequestTests {
     @Test(arguments: Effort.seeds(0..<60 as Range<UInt64>))
     func `a point gives the same samples alone, among others, and in JSON`(seed: UInt64) throws {
         var generator = OTLPGenerator(seed: seed)

@@ -6,8 +6,8 @@ import Testing
 
 @testable import Distribution
 
-/// What operators want to know of a distributor.
-@Suite struct SignalTests {
+/// A distributor reports refused writes, the use of rate limits and the loss of its quorum.
+@Suite struct DistributorMonitoringTests {
     @Test func `refused writes are reported once for each tenant and reason in a minute`()
         async throws
     {
