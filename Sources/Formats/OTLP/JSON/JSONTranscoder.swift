@@ -5,6 +5,10 @@ internal import RemoteWrite
 ///
 /// Names may be in camel case or snake case, and numbers may be strings. Members that are unknown or `null` are
 /// skipped.
+///
+/// The transcoder does not use `MessageWriter`, which moves the content of a nested message if its length needs more
+/// than one byte. A large request would then be copied once for each level of nesting. Lengths of nested messages have
+/// a fixed size here, so they are filled in without moving anything.
 struct JSONTranscoder: ~Copyable {
     typealias Failure = WriteRequestError
 

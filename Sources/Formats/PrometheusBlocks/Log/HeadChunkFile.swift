@@ -1,3 +1,5 @@
+internal import MetricsModel
+
 /// A file in `chunks_head`, to which Prometheus writes chunks once they are full; their samples are also in the WAL.
 package enum HeadChunkFile {
     private static let magic: [UInt8] = [0x01, 0x30, 0xBC, 0x91, 1, 0, 0, 0]
@@ -16,14 +18,19 @@ package enum HeadChunkFile {
         // Stop at series reference 0: no series has it, and the unused rest of the file is zeros.
         while let header = try? window.bytes(at: offset, count: headerSize + 4),
             header.loadUnaligned(as: UInt64.self) != 0,
-            let last = header[headerSize...].firstIndex(where: { $0 < 0x80 })
+            header[headerSize...].contains(where: { $0 < 0x80 })
         {
             newest = max(
                 newest ?? .min,
                 header.loadUnaligned(fromByteOffset: 16, as: Int64.self).bigEndian
             )
-            let length = header[headerSize...last].reversed().reduce(0) { $0 << 7 | Int($1 & 0x7F) }
-            offset += last + 1 + length + checksumSize
+            // The loop's condition has checked that the varint ends within four bytes.
+            var position = headerSize
+            let length = Varint.readUnchecked {
+                position += 1
+                return header[position - 1]
+            }
+            offset += position + Int(length) + checksumSize
         }
         return newest
     }
