@@ -27,7 +27,7 @@ import { urgency } from "./severity.js";
 export const states = ["broken", "firing", "pending", "inactive", "recording"];
 
 /**
- * One row for each alert: by state, then by severity, and those of one rule together.
+ * Returns one row for each alert, sorted by state and then by severity. The alerts of a rule stay together.
  * @param {{name: string, rules: any[]}[]} groups The answer of Prometheus' API for rules.
  * @returns {Row[]}
  */

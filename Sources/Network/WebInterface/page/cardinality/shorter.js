@@ -24,7 +24,7 @@ export async function shorterView(metric, labels, adding, signal) {
   const proposed = { retention_rules: JSON.stringify(rules) };
   const preview = await data("retention/dry_run", proposed, { method: "POST", signal });
   const { samples, bytes } = preview.rules[known.length];
-  // With a prefix, so that a selector such as {__name__=~"istio_.*"} does not match the sums.
+  // The sums get a name prefix, so that a selector such as {__name__=~"istio_.*"} does not match them.
   const sums = adding && labels.length > 0 ? recordedSums(metric, labels, adding, "sum:") : undefined;
   const text = sums?.lines.join("\n") + "\n";
   return [

@@ -22,7 +22,7 @@ function roundStep(value) {
 /**
  * A linear axis with about `count` round ticks.
  *
- * It begins at zero, unless the values lie high and close together.
+ * The axis begins at zero, unless the values lie high and close together.
  * @param {number} lowest
  * @param {number} highest
  * @param {number} count

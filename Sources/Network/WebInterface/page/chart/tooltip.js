@@ -5,7 +5,7 @@ import { timeText } from "../text/times.js";
 import { swatch } from "./swatch.js";
 
 /**
- * One value with what it belongs to.
+ * A value that the tooltip shows, with its time and unit.
  * @typedef {object} Reading
  * @property {number} time
  * @property {number} value

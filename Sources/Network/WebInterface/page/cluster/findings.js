@@ -78,7 +78,7 @@ function ofServer(seen, brokenRules, now, clock) {
 }
 
 /**
- * One finding for the firing alerts of each name.
+ * Groups the firing alerts by name, and returns one finding for each group.
  * @param {{state: string, labels: Record<string, string>, annotations?: Record<string, string>}[]} alerts
  * @returns {Finding[]}
  */
@@ -112,7 +112,7 @@ function ofBroken(broken) {
 }
 
 /**
- * One finding for each reason.
+ * Returns one finding for each reason of recent refusals.
  * @param {NonNullable<Seen["refusals"]>} refusals The newest comes first.
  * @param {number} now
  * @returns {Finding[]}

@@ -31,7 +31,7 @@ export function bucketsOf(frame) {
 }
 
 /**
- * Without the buckets below the first and above the last observation.
+ * Removes the empty buckets below the lowest and above the highest observation.
  * @param {Buckets} buckets
  * @param {number} count Values of each bucket.
  * @returns {Buckets}

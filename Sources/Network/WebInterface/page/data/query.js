@@ -15,7 +15,7 @@ const policy = /** @type {any} */ (globalThis).trustedTypes?.createPolicy("engra
 const waiting = new Map();
 let lastID = 0;
 
-// It starts while the page is still being built.
+// The worker starts when this module loads, while the page is still being built.
 const worker = new Worker(policy?.createScriptURL("") ?? address, { type: "module" });
 worker.addEventListener("message", ({ data }) => {
   // A label may have a name that every object inherits, such as `constructor`.

@@ -59,7 +59,7 @@ async function words(typed, signal) {
     metadata().catch(() => ({})),
     functionNames(),
   ]);
-  // Those with a note are the common ones, and come first.
+  // Functions that have a note are the common ones, so they come before the other functions.
   const common = Object.keys(functionNotes).filter((name) => functions.includes(name));
   const own = [...new Set([...Object.keys(aggregations), ...common, ...functions])]
     .filter((name) => name.startsWith(typed));

@@ -18,7 +18,7 @@ import { activeQueries } from "./state.js";
 
 /** @typedef {import("../data/range.js").Frame} Frame */
 
-/** With a longer step, in seconds, the last value of a graph is too old to be called *Now*. */
+/** The longest step, in seconds, at which the last value of a graph is recent enough to be called *Now*. */
 const longestCurrentStep = 60;
 
 /** The maximum number of exemplars per graph; more would hide the lines. */

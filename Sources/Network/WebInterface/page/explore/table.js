@@ -22,7 +22,7 @@ import { labelLayout, rowsOf, sortedRows } from "./table-rows.js";
 /** The maximum numbers of requested series, kept rows, and rows per page. */
 const maximum = { series: 10_000, rows: 100_000, page: 100 };
 
-/** With more differing labels, only those that tell the rows apart are shown at first. */
+/** If more than this number of labels differ, the table at first shows only the labels that tell its rows apart. */
 const fewLabels = 6;
 
 /** Pixels that a column of a label needs; the labels without one share the last column. */

@@ -56,7 +56,7 @@ async function next() {
     setTimeout(() => known.delete(key), 60_000);
     paint(canvas, values);
   } catch {
-    // It stays empty.
+    // If the query fails, the sparkline stays empty.
   }
   running -= 1;
   next();

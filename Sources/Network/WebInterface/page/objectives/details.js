@@ -13,7 +13,7 @@ import { periodTable, periodText } from "./periods.js";
 
 const services = stateOf(new URLSearchParams());
 
-/** One budget over time, the incidents that used it, and its earlier periods. */
+/** Creates the view of one error budget: its graph, the incidents that used it, and its earlier periods. */
 export function budgetDetails() {
   const chart = createChart({}, "budget-graph");
   const [summary, caption, past] = [h("div"), h("p.grey"), h("div")];

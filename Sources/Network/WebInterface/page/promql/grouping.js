@@ -30,7 +30,7 @@ export function groupings(query) {
     if (word === "scalar" && next === "(") index = closing(words, index + 1);
     else if (word === "on" && next === "(") matches.push(list(words, index));
     else if (Object.hasOwn(aggregations, word) && /^(\(|by|without)$/i.test(next)) {
-      // These choose among series, and keep their labels.
+      // `topk` and `bottomk` choose among series, and keep their labels.
       (/^(top|bottom)k$/.test(word) ? choices : found).push(groupingAt(words, index));
     }
   }

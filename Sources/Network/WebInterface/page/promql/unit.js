@@ -15,7 +15,7 @@ const age = { unit: "seconds", isRate: false };
 const scaling = /^([*/^%]|bool|atan2)$/i;
 
 const rates = ["rate", "irate", "deriv"];
-/** These turn a histogram into a value like its observations. */
+/** Functions that turn a histogram into a value with the unit of its observations. */
 const observations = ["histogram_quantile", "histogram_avg", "histogram_stddev"];
 /** Functions and keywords that keep the unit. */
 const keepers = new Set(
@@ -67,7 +67,7 @@ export function unitOf(query) {
   if (operator.startsWith("/")) return isShare(left, right) ? { unit: "ratio", isRate: false } : plain;
   if (/^[*^%]|^atan2|\bbool\b/i.test(operator)) return plain;
   const [one, other] = [unitOf(left), unitOf(right)];
-  // These only choose among the series on the left.
+  // `and` and `unless` only choose among the series on the left.
   if (/^(and|unless)\b/i.test(operator)) return one;
   if (selectors(left).length === 0) return other.unit === "time" && operator === "-" ? age : other;
   if (selectors(right).length === 0 || /^[<>=!]/.test(operator)) return one;

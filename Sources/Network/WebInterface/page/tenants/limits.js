@@ -36,7 +36,7 @@ export function limitsTable() {
     const words = find.value.toLowerCase().split(/\s+/).filter(Boolean);
     const named = limits.filter(([name, { key }]) => hasAll(`${name} ${key}`, words));
     const found = (named.length > 0 ? named : limits.filter(([, { help = "" }]) => hasAll(help, words)))
-      // Those that somebody has set come first.
+      // Limits that have been set come before limits that use the default.
       .sort((a, b) => Number(a[1].source === "default") - Number(b[1].source === "default"));
     const fixed = found.find(([, { changeable }]) => !changeable);
     fill(command, isOperator && fixed && howToChange(fixed));

@@ -57,7 +57,7 @@ export function overviewGraph(mesh, { find, open }) {
 }
 
 /**
- * One node, with its callers at the left and its callees at the right.
+ * Builds the graph of one node, with its callers on the left and its callees on the right.
  * @param {Node} node
  * @returns {Graph}
  */
