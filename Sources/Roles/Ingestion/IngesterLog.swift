@@ -6,7 +6,7 @@ internal import Telemetry
 final class IngesterLog: Sendable {
     let log: any SampleLog
     /// Decides whether records may be appended, and whether segments may be removed.
-    let lifecycle = Mutex(MemberLife())
+    let lifecycle = Mutex(IngesterState())
     let newestCut = Mutex<UInt64>(0)
     let checkpoints = Mutex(CheckpointSchedule())
     /// The sequence number of the newest record that was appended.
@@ -19,7 +19,7 @@ final class IngesterLog: Sendable {
         self.now = now
     }
 
-    var life: MemberLife { lifecycle.withLock { $0 } }
+    var life: IngesterState { lifecycle.withLock { $0 } }
 
     /// Appends a record that uses no series references, and so may go into any segment.
     func append(_ record: [UInt8]) -> LogTicket {

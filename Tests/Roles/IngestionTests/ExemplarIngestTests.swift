@@ -14,7 +14,7 @@ import WriteAheadLog
     private func fixture(
         log: MemoryLog = MemoryLog(),
         store: MemoryBlockStore = MemoryBlockStore(),
-        life: MemberLife? = .active,
+        life: IngesterState? = .active,
         limit: Int = 100
     ) -> Fixture {
         Fixture(log: log, store: store, life: life) { $0.maximumExemplars = limit }

@@ -229,11 +229,11 @@ import WriteAheadLog
     }
 
     @Test(arguments: [
-        (MemberLife.starting, false, false), (.active, true, true), (.readOnly, false, true),
+        (IngesterState.starting, false, false), (.active, true, true), (.readOnly, false, true),
         (.leaving, false, true),
     ])
     func `the state of the ingester decides what it accepts`(
-        life: MemberLife,
+        life: IngesterState,
         writes: Bool,
         reads: Bool
     ) async throws {

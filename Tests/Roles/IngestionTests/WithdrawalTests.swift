@@ -52,9 +52,9 @@ import WriteAheadLog
         }
     }
 
-    @Test(arguments: [MemberLife.active, .leaving])
+    @Test(arguments: [IngesterState.active, .leaving])
     func `a value that a flush has cut is withdrawn before it is in a block`(
-        life: MemberLife
+        life: IngesterState
     ) async throws {
         let (pauses, paused) = AsyncStream<CheckedContinuation<Void, Never>>.makeStream()
         let fixture = Fixture(share: Self.share) {

@@ -48,7 +48,7 @@ final class IngesterMember: RingParticipant {
 
     func serve(reads: Bool, writes: Bool, phase: RingMembership.Phase) {
         let life =
-            phase == .flushing ? .leaving : MemberLife(takesReads: reads, takesWrites: writes)
+            phase == .flushing ? .leaving : IngesterState(takesReads: reads, takesWrites: writes)
         do { if writes { try name.write() } } catch {
             logger.warning("cannot save the name of the ingester", metadata: ["error": "\(error)"])
         }

@@ -30,7 +30,7 @@ struct TestNode: RingView, IngesterDirectory {
     private let tracker: HATracker
 
     init(
-        life: MemberLife = .active,
+        life: IngesterState = .active,
         limits: LimitsTable = LimitsTable(),
         elections: any HATrackerStore = MemoryElectionStore(),
         ingestion: IngestionSettings = IngestionSettings()

@@ -119,9 +119,9 @@ import Testing
         }
     }
 
-    @Test(arguments: [MemberLife.starting, .readOnly, .leaving])
+    @Test(arguments: [IngesterState.starting, .readOnly, .leaving])
     func `an ingester that takes no writes is answered 503 with the time to try again`(
-        life: MemberLife
+        life: IngesterState
     ) async throws {
         try await TestNode(life: life).serve { client async throws in
             let answer = try await client.push(series)

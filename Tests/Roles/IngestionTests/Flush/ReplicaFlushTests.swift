@@ -181,7 +181,8 @@ private final class Cluster {
         members = rows.indices.map { fixture($0, MemoryLog()) }
     }
 
-    private func fixture(_ index: Int, _ log: MemoryLog, life: MemberLife? = .active) -> Fixture {
+    private func fixture(_ index: Int, _ log: MemoryLog, life: IngesterState? = .active) -> Fixture
+    {
         Fixture(
             log: log,
             store: store,

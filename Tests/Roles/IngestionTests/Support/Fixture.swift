@@ -41,7 +41,7 @@ struct Fixture {
         log: MemoryLog = MemoryLog(),
         store: MemoryBlockStore = MemoryBlockStore(),
         limits: LimitsTable? = nil,
-        life: MemberLife? = .active,
+        life: IngesterState? = .active,
         share: FlushShare? = nil,
         past: StoredPast? = nil,
         change: (inout Settings) -> Void = { _ in }

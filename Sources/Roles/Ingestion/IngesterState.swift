@@ -1,5 +1,5 @@
 /// The state of an ingester, which decides what it accepts.
-public enum MemberLife: Sendable, Equatable {
+public enum IngesterState: Sendable, Equatable {
     /// The ingester replays its log, and accepts nothing.
     case starting
     /// The ingester replays its log, and accepts writes.
