@@ -8,10 +8,10 @@ import Testing
 
 @testable import StorageFixtures
 
-/// `scripts/restore-deleted` on blocks that a deletion emptied.
+/// `deploy/postgres/restore-deleted` on blocks that a deletion emptied.
 @Suite(.disabled(if: TestDatabase.isMissing, TestDatabase.skipReason))
 struct RestoreDeletedTests {
-    private static let script = Checkout.file("scripts/restore-deleted").path
+    private static let script = Checkout.file("deploy/postgres/restore-deleted").path
 
     private static let old = block(number: 1)
     private static let rewritten = block(number: 2)
