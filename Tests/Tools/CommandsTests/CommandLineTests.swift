@@ -295,15 +295,18 @@ import Testing
         }
     }
 
+    /// This test has its own process, because the parser stays in completion mode, which would change all help texts.
     @Test(arguments: Effort.quick(["zsh"], thorough: ["bash", "zsh", "fish"]))
-    func `completion scripts have the commands and the keys`(shell: String) throws {
-        let script = try end(["--generate-completion-script", shell])
-        #expect(script.status == 0)
-        for word in ["test-promql", "http-listen", "limits-late-window", "dead-after"] {
-            #expect(script.text.contains(word), "\(shell) does not know \(word)")
+    func `completion scripts have the commands and the keys`(shell: String) async {
+        await #expect(processExitsWith: .success) { [shell = shell as String] in
+            let script = try CommandLineTests().end(["--generate-completion-script", shell])
+            #expect(script.status == 0)
+            for word in ["test-promql", "http-listen", "limits-late-window", "dead-after"] {
+                #expect(script.text.contains(word), "\(shell) does not know \(word)")
+            }
+            #expect(!script.text.contains("section-some-key"))
+            #expect(!script.text.contains("help help"), "a command is there twice")
         }
-        #expect(!script.text.contains("section-some-key"))
-        #expect(!script.text.contains("help help"), "a command is there twice")
     }
 
     @Test func `the help of every command fits in 80 columns`() {
