@@ -38,7 +38,9 @@ import TextFormats
         ("m v=18446744073709551616u", "the value is not"),
         ("m v=1 1.5", "the timestamp is not"), ("m v=1 1 2", "expected the end"),
         ("m,a.b=1,a-b=2 v=1", "two labels"), ("m,__name__=a v=1", "two labels"),
-        ("m v=1,s=\"open", "the string has no closing quote"),
+        (#"m v=1,s="say "hi" twice""#, "the string has no closing quote"),
+        (#"m s="a "b \"c\" d" e""#, "the string has no closing quote"),
+        (#"m,t="a b" v=1"#, "expected a field"), (#"m v=1""#, "the value is not"),
     ])
     func `a broken line is named, and the rest is stored`(line: String, reason: String) throws {
         let reading = try read("first v=1,s=\"\r\n\"\r\n\(line)\r\nlast v=2,s=\"x\"\r\n")
@@ -47,6 +49,61 @@ import TextFormats
             reading.reason.hasPrefix("line 3,") && reading.reason.contains(reason),
             "\(reading.reason)"
         )
+    }
+
+    @Test(arguments: [
+        ("m s=\"cut off\ninner v=2\n", 2), ("m s=\"cut off\ninner v=2", 2),
+        ("m s=\"C:\\\"\ninner v=2\nn s=\"x\"\ninner v=3\n", 4),
+        ("m s=\"say \"hi\"\ninner v=2\n\",v=1\n", 3),
+        ("m s=\"cut off\nn s=\"x\ninner v=7\ny\"\n", 4),
+    ])
+    func `after a wrong quote, no line that may be part of the string is stored`(
+        text: String,
+        lineCount: Int
+    ) throws {
+        let reading = try read("first v=1\n" + text)
+        #expect(reading.lines == ["first_v{} 1"] && reading.refusedCount == lineCount)
+        #expect(reading.reason.hasPrefix("line 2, column 5: the string has no closing quote"))
+        #expect(reading.reason.contains("lines 2 to \(lineCount + 1) are refused"))
+    }
+
+    @Test(arguments: [#"m,p=C:\ v=1,"#, "m,t=1,", "m\t", ""])
+    func `a string is skipped even if the tags before it do not end`(start: String) throws {
+        let reading = try read(start + "s=\"text\ninner v=7\nend\"\nlast,t=\"a v=1")
+        #expect(reading.lines == ["last_v{t=\"a} 1"] && reading.refusedCount == 1)
+    }
+
+    /// Each point has strings whose lines look like points, and may have a fault before, between or after them.
+    @Test(arguments: Effort.seeds(0..<200 as Range<UInt64>))
+    func `a fault refuses its whole point and no other`(seed: UInt64) throws {
+        var random = SeededGenerator(seed: seed)
+        func string() -> String {
+            let parts = ["\ninner v=7\n", "\\\"", "\\\\", "=", " ", ",", "#", "\r\n"]
+            return "\"\(String.random(of: parts, using: &random))\""
+        }
+        var (text, stored, faultLines) = ("", [String](), [Int]())
+        for index in 0..<6 {
+            let parts: [(valid: String, faulty: String?)] = [
+                ("m,t=\"a\"", "m,t"), (" v=\(index)", " v=x"), (",a=\(string())", nil),
+                (",b=\"\"", ",b="), (",c=\(string())", nil), (" ", " 1.5"),
+            ]
+            let faulty = Int.random(in: 0..<2 * parts.count, using: &random)
+            var isValid = true
+            for (place, part) in parts.enumerated() {
+                guard place == faulty, let fault = part.faulty else {
+                    text += part.valid
+                    continue
+                }
+                faultLines.append(1 + text.utf8.count { $0 == 0x0a })
+                (text, isValid) = (text + fault, false)
+            }
+            if isValid { stored.append("m_v{t=\"a\"} \(index)") }
+            text += Bool.random(using: &random) ? "\n" : "\r\n# inner v=7,a=\"\n"
+        }
+        let reading = try read(text)
+        #expect(reading.lines == stored && reading.refusedCount == faultLines.count, "\(text)")
+        #expect(reading.reason.hasPrefix(faultLines.first.map { "line \($0)," } ?? ""), "\(text)")
+        #expect(Array(text.utf8).withUnsafeBufferPointer(InfluxFormat.startOfOpenPoint) == nil)
     }
 
     @Test(arguments: [

@@ -104,6 +104,19 @@ import TextFormats
         #expect(content.failures.isEmpty, "\(content.failures)")
     }
 
+    @Test(arguments: [
+        ("a,t s=\"x\nstatus 500 1700000000\ny\" 1700000000\n", 1),
+        ("a s=\"x\nCREATE DATABASE d\" 1700000000\na s=\"\nb value=7 1700000000\n\"\n", 0),
+    ])
+    func `no line of an Influx string is taken for a sample or a statement`(
+        start: String,
+        failureCount: Int
+    ) throws {
+        let content = try read((start + "a value=1 1700000000\n").utf8, bufferSize: 4096)
+        #expect(content.samples == ["a 1 @0"])
+        #expect(content.failures.count == failureCount, "\(content.failures)")
+    }
+
     /// The file is several batches long, and nearly all of its line ends are inside strings that look like points.
     @Test(arguments: Effort.seeds(0..<3 as Range<UInt64>))
     func `an Influx point with line breaks in a string is not cut between batches`(

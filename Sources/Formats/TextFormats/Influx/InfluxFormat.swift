@@ -53,6 +53,12 @@ package final class InfluxFormat: WriteFormat {
         return !parser.fields.isEmpty
     }
 
+    /// Returns the size in bytes of the faulty point with which `text` begins; nil if one of its quotes is wrong.
+    package static func sizeOfFaultyPoint(in text: TextBytes) -> Int? {
+        let extent = InfluxPointExtent(from: TextCursor(text))
+        return extent.hasWrongQuotes ? nil : extent.end
+    }
+
     /// Returns where the point begins whose string field is still open at the end of `text`; nil if there is none.
     ///
     /// A reader that cuts a file into parts must not cut such a point, because a string field may contain line feeds.
@@ -61,9 +67,14 @@ package final class InfluxFormat: WriteFormat {
         var parser = InfluxLineParser(maximumLabels: WriteRequestLimits().maximumLabels)
         var cursor = TextCursor(text)
         while !cursor.isAtEnd {
-            let start = cursor.position
-            try? parser.read(&cursor)
-            if parser.endedInString { return start }
+            let start = cursor
+            do {
+                try parser.read(&cursor)
+            } catch {
+                let extent = InfluxPointExtent(from: start)
+                if extent.isOpen { return start.position }
+                cursor.position = extent.end
+            }
             cursor.position = cursor.lineEnd + 1
         }
         return nil
@@ -101,19 +112,17 @@ package final class InfluxFormat: WriteFormat {
         var strings: SkippedStrings?
         var clashes = MillisecondClashes()
         while !cursor.isAtEnd {
-            defer {
-                cursor.position = cursor.lineEnd + 1
-                number += 1 + parser.innerLineFeeds
-            }
+            let start = cursor
             do throws(LineFault) {
                 try parser.read(&cursor)
             } catch {
-                let line = number + parser.innerLineFeeds
-                series.refuse(
-                    samples: 1,
-                    because: error.message(line: line, in: text) + TextBody.advice(for: text)
-                )
+                cursor = start
+                number += Self.refusePoint(at: &cursor, line: number, for: error, in: &series)
                 continue
+            }
+            defer {
+                cursor.position = cursor.lineEnd + 1
+                number += 1 + parser.innerLineFeeds
             }
             for field in parser.fields {
                 guard let value = field.value else {
@@ -164,5 +173,30 @@ package final class InfluxFormat: WriteFormat {
             }
         }
         skipped.withLock { [strings] in $0 = strings }
+    }
+
+    /// Skips and refuses the point that begins at the cursor, and returns the number of its lines.
+    private static func refusePoint(
+        at cursor: inout TextCursor,
+        line: Int,
+        for fault: LineFault,
+        in series: inout DecodedSeries
+    ) -> Int {
+        let (text, start) = (cursor.text, cursor.position)
+        let extent = InfluxPointExtent(from: cursor)
+        cursor.position = extent.end + 1
+        func lineFeeds(before end: Int) -> Int { text[start..<end].count { $0 == .lineFeed } }
+        // The last byte is left out, because a line feed at the end of the text begins no further line.
+        let lineCount = 1 + lineFeeds(before: max(start, min(extent.end, text.count - 1)))
+        // If a quote is wrong, each line may have been meant as a point.
+        let refused = extent.hasWrongQuotes ? lineCount : 1
+        series.refuse(
+            samples: refused,
+            because: fault.message(line: line + lineFeeds(before: fault.position), in: text)
+                + (refused > 1
+                    ? "; lines \(line) to \(line + lineCount - 1) are refused, because they may be one string"
+                    : "") + TextBody.advice(for: text)
+        )
+        return lineCount
     }
 }

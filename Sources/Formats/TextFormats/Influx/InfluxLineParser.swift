@@ -16,8 +16,6 @@ struct InfluxLineParser: ~Copyable {
     private(set) var timestampText = TextBytes.empty
     /// The number of line feeds inside the string fields of the last line, as far as it was parsed.
     private(set) var innerLineFeeds = 0
-    /// Whether the text ended inside a string field of the last line.
-    private(set) var endedInString = false
 
     private let precision: InfluxPrecision
     private let extraLabels: Labels
@@ -35,11 +33,11 @@ struct InfluxLineParser: ~Copyable {
 
     /// Reads up to the end of a line; a blank line or a comment has no fields.
     ///
-    /// - Throws: ``LineFault``; the position is then in the line that has the fault.
+    /// - Throws: ``LineFault``; use ``InfluxPointExtent`` to find the start of the next point.
     mutating func read(_ cursor: inout TextCursor) throws(LineFault) {
         fields.removeAll(keepingCapacity: true)
         labels.removeAll()
-        (timestamp, innerLineFeeds, endedInString) = (nil, 0, false)
+        (timestamp, innerLineFeeds) = (nil, 0)
         cursor.skipIndentation()
         guard cursor.next != .lineFeed, cursor.next != UInt8(ascii: "#") else { return }
         let start = cursor.position
@@ -88,7 +86,7 @@ struct InfluxLineParser: ~Copyable {
     }
 
     @inline(__always)
-    private static func endsValue(_ byte: UInt8) -> Bool {
+    static func endsValue(_ byte: UInt8) -> Bool {
         byte == UInt8(ascii: ",") || byte.isBlank || byte == .lineFeed
     }
 
@@ -118,16 +116,11 @@ struct InfluxLineParser: ~Copyable {
         }
     }
 
-    /// Skips a string, which may contain line feeds; an unterminated string invalidates only its own line.
-    ///
-    /// If the closing quote is missing, the search stops at the opening quote of the next string at the latest. No part
-    /// of the body is therefore searched more than twice.
+    /// Skips a string, which may contain line feeds.
     private mutating func skipString(_ cursor: inout TextCursor) throws(LineFault) {
         var rest = cursor
         rest.position += 1
-        let string = rest.takeQuoted()?.bytes
-        endedInString = string == nil
-        guard let string, Self.endsValue(rest.next) else {
+        guard let string = rest.takeQuoted()?.bytes, Self.endsValue(rest.next) else {
             throw cursor.fault("the string has no closing quote at its end")
         }
         innerLineFeeds += string.count { $0 == .lineFeed }

@@ -37,10 +37,10 @@ enum FileFormat {
             normalisesBounds: false,
             maximumLabels: FileSource.maximumLabels
         )
-        var previous: [UInt8] = []
+        var (previous, next): ([UInt8], Int) = ([], 0)
         for line in bytes.split(separator: 0x0a, maxSplits: Self.searchedLines).prefix(
             Self.searchedLines
-        ) {
+        ) where line.startIndex >= next {
             // Compare only printable ASCII characters, so that white space and a byte-order mark are ignored.
             let marks = Array(line.prefix(200).filter { $0 > 0x20 && $0 < 0x80 })
             if Self.jsonMembers.contains(where: { marks.starts(with: "{\"\($0)\":".utf8) }) {
@@ -63,11 +63,15 @@ enum FileFormat {
             case .sample, .description, .end:
                 self = .text
                 return
-            case nil
-            where InfluxFormat.beginsWithPoint(TextBytes(rebasing: bytes[line.startIndex...])):
-                self = .influx
-                return
-            case .nothing, nil: continue
+            case nil:
+                let rest = TextBytes(rebasing: bytes[line.startIndex...])
+                if InfluxFormat.beginsWithPoint(rest) {
+                    self = .influx
+                    return
+                }
+                // Skip the strings of a faulty Influx point, because their lines may look like any format.
+                next = line.startIndex + (InfluxFormat.sizeOfFaultyPoint(in: rest) ?? 0)
+            case .nothing: continue
             }
         }
         return nil

@@ -30,7 +30,7 @@ struct RequestFileReader: ~Copyable {
     /// Reads a file of Influx points.
     ///
     /// A string field may contain line feeds, and its lines may look like points. So the lines that follow an opening
-    /// quote are never decoded before the next quote is found.
+    /// quote are never decoded before the end of their point is found.
     mutating func readInflux(_ lines: FileLines) throws {
         let limit = TextFileReader.maximumLineSize
         var (batch, first, fullSize): ([UInt8], Int, Int) = ([], 1, Self.batchSize)
@@ -44,8 +44,12 @@ struct RequestFileReader: ~Copyable {
                 context.fail(
                     "line \(line.number) may be cut off in its timestamp; if it is whole, add a line end"
                 )
-            } else if !line.bytes.starts(with: "CREATE DATABASE ".utf8) {
-                // An InfluxDB 1 export begins with `CREATE DATABASE` statements, which are skipped.
+            } else {
+                // An InfluxDB 1 export begins with `CREATE DATABASE` statements. Turn them into comments instead of
+                // dropping them, because such a line may also be part of a string and hold its closing quote.
+                if line.bytes.starts(with: "CREATE DATABASE ".utf8) {
+                    batch.append(UInt8(ascii: "#"))
+                }
                 batch += line.bytes
             }
             batch.append(0x0a)
