@@ -93,20 +93,22 @@ extension RulesCommand {
                 token: server.token,
                 environment: ProcessInfo.processInfo.environment
             ) { connection in
-                // Ignore errors, because other servers lack this route, and a token may lack the scope `admin`.
-                let deletions = try? await connection.get(
-                    "admin/tsdb/deletions",
-                    as: [ListedDeletion].self
-                )
+                var lookups = BackfillLookups()
+                let deletions = await lookups.read(
+                    otherwise: "pending deletions cannot be listed, and may delete the results"
+                ) { try await connection.get("admin/tsdb/deletions", as: [ListedDeletion].self) }
+                let groups = await lookups.read(
+                    otherwise: "the live rules cannot be listed, and may have another schedule"
+                ) { try await connection.ruleGroups() }
                 var backfill = try RuleBackfill(
                     parts,
                     fileName: URL(fileURLWithPath: file).lastPathComponent,
-                    known: (try? await connection.ruleGroups()) ?? [],
+                    known: groups ?? [],
                     deletions: try ListedDeletion.pending(in: deletions ?? [])
                 )
-                // Ignore errors, because servers other than Engram and earlier versions of Engram do not have this
-                // route.
-                let retention = try? await connection.get("retention", as: RetentionStatus.self)
+                let retention = await lookups.read(
+                    otherwise: "the retention cannot be read, and may hide series from the rules"
+                ) { try await connection.get("retention", as: RetentionStatus.self) }
                 let hidden = retention?.warnings(from: times.lowerBound, now: SystemClock.now())
                 for text in hidden ?? [] {
                     printError(
@@ -128,6 +130,12 @@ extension RulesCommand {
                         through: times.upperBound,
                         on: connection
                     ) { time in
+                        // Warn only after the first step, so that a wrong URL or token gives just one message.
+                        if time > times.lowerBound || time == times.upperBound {
+                            for text in lookups.takeWarnings() {
+                                printError("Warning: \(TerminalText.field(text))\n")
+                            }
+                        }
                         StandardError.write(progress.show(time, in: times))
                     }
                 } catch let failure as QueryFailure where failure.isNotFound {

@@ -184,6 +184,35 @@ extension IntegrationTests.BackfillTests {
         #expect(try engram.stop() == 0)
     }
 
+    @Test(arguments: [false, true])
+    func `a backfill warns if its token cannot list the deletions`(isAdmin: Bool) throws {
+        let folder = try ScratchFolder("backfill")
+        let scopes = (["read", "write"] + (isAdmin ? ["admin"] : [])).flatMap { ["--scope", $0] }
+        let token = try Command.run(
+            [try Executable.engram.path, "tokens", "create", "--tenant", "a"] + scopes
+                + ["--data-directory", folder.file("data")]
+        )
+        try folder.write(token, to: "token")
+        try folder.write("groups: [{name: g, rules: [{record: a, expr: '1'}]}]", to: "new.yml")
+        let engram = try EngramProcess.single(
+            ["--auth-mode", "token"],
+            dataDirectory: folder.file("data")
+        )
+        let run = try CommandRun([
+            "rules", "backfill", folder.file("new.yml"), "--url", "http://127.0.0.1:\(engram.port)",
+            "--since", "30m", "--token-file", folder.file("token"),
+        ])
+        let warnings = run.text.split(separator: "\n").filter { $0.hasPrefix("Warning") }
+        #expect(run.status == 0 && warnings.count == (isAdmin ? 0 : 1), "\(run.text)")
+        #expect(warnings.allSatisfy { $0.contains("pending deletions cannot be listed") })
+        let refused = try CommandRun([
+            "rules", "backfill", folder.file("new.yml"), "--url", "http://127.0.0.1:\(engram.port)",
+            "--since", "30m",
+        ])
+        #expect(refused.status == 1 && !refused.text.contains("Warning"), "\(refused.text)")
+        #expect(try engram.stop() == 0)
+    }
+
     @Test func `too old samples and rules that read themselves are explained`() throws {
         let engram = try EngramProcess.single(["--limits-late-window", "10m"])
         let folder = try ScratchFolder("backfill")

@@ -1,0 +1,28 @@
+internal import QueryClient
+
+/// Reads what a backfill should know about the server but can do without, and collects a warning for each failure.
+struct BackfillLookups {
+    private var warnings: [String] = []
+
+    /// Returns the result of `request`, or nil if it fails.
+    ///
+    /// Status 404 causes no warning, because other servers and earlier versions of Engram lack these routes.
+    ///
+    /// - Parameter consequence: The beginning of the warning; the error follows it.
+    mutating func read<Value>(
+        otherwise consequence: String,
+        _ request: () async throws -> Value
+    ) async -> Value? {
+        do {
+            return try await request()
+        } catch {
+            if (error as? QueryFailure)?.isNotFound != true {
+                warnings.append("\(consequence): \(error)")
+            }
+            return nil
+        }
+    }
+
+    /// Returns the warnings that have not been returned yet.
+    mutating func takeWarnings() -> [String] { exchange(&warnings, with: []) }
+}
