@@ -57,9 +57,8 @@ struct SeriesCounting {
         }
         try notePauses(of: decided.lazy.map(\.entry), survey, check: check)
         counts.vanishedTargets.formUnion(stalled.silentTargets)
-        let isCount = [.requests, .durations, .connections].contains(selection.measure)
-        if isCount { counts.assumedRetries = survey.comparison.assumedRetries }
-        if isCount, let flow = survey.comparison.undercounted.first {
+        counts.assumedRetries = survey.comparison.assumedRetries
+        if !selection.measure.isSum, let flow = survey.comparison.undercounted.first {
             counts.addDoubt(
                 ByteString(
                     "\(flow.callee.name) reports more \(selection.measure == .connections ? "connections" : "requests") than its caller \(flow.caller.name), and some of them are not counted. Check that all pods of the caller are scraped."

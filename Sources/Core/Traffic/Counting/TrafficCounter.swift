@@ -85,12 +85,13 @@ struct TrafficCounter: Sendable {
     /// Adds a warning for the times at which the ignored failures may be those of a pod that could not be scraped.
     private func checkingRetries(in counts: TrafficCounts) async -> TrafficCounts {
         var counts = counts
-        guard let times = try? await counts.assumedRetries.timesWithFailedScrapes(in: storage)
-        else {
-            counts.addDoubt(TrafficCounts.unreadPast)
-            return counts
+        let failing = try? await counts.assumedRetries.timesWithFailedScrapes(in: storage)
+        for span in (failing ?? counts.assumedRetries.allTimes).spans {
+            counts.addDoubt(
+                failing == nil ? AssumedRetries.unchecked : AssumedRetries.warning,
+                in: span
+            )
         }
-        for span in times.spans { counts.addDoubt(AssumedRetries.warning, in: span) }
         return counts
     }
 

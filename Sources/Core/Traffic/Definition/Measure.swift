@@ -19,4 +19,7 @@ package enum Measure: String, CaseIterable, Sendable {
     var metricName: String { Self.prefix + rawValue }
 
     var hasBuckets: Bool { self == .durations || self == .requestSizes || self == .responseSizes }
+
+    /// Whether the measure adds up durations or bytes, instead of counting events.
+    var isSum: Bool { self == .durationSum || self == .tcpBytes }
 }

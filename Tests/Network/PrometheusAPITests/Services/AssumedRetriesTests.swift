@@ -125,6 +125,71 @@ import Testing
         }
     }
 
+    /// The labels of a measure's series of successes, and of its series of failures.
+    private static func names(of measure: Measure) -> (successes: Labels, failures: Labels) {
+        let name = MetricKind.istio.metrics(of: measure)[0].name
+        let all: Labels = ["__name__": name]
+        return (all, all.setting("response_code", to: "503").setting("response_flags", to: "UF"))
+    }
+
+    /// Both proxies report failures all the time, and the destination reports more of them for five minutes.
+    private func doubts(
+        of measure: Measure,
+        every interval: Int = 30,
+        outage: ClosedRange<Double>
+    ) async throws -> Set<ByteString> {
+        let (node, names) = (MeshNode(), Self.names(of: measure))
+        let (source, destination) = (
+            Self.target("web-7c9f-a"), Self.target("cart-1") + [("reporter", "destination")]
+        )
+        func series(
+            _ labels: Labels,
+            _ target: [(String, String)],
+            _ value: (Double) -> Double
+        ) -> [Input.Series] {
+            let pairs = labels.pairs.map { ($0.name, $0.value) } + target
+            return (measure.hasBuckets ? ["1", "+Inf"] : [""]).map {
+                Input.series(Labels(pairs).setting("le", to: $0), every: interval, value)
+            }
+        }
+        let up = Input.series([:], every: interval) { outage.contains($0) ? 0 : 1 }
+        let all: [[Input.Series]] = [
+            [(Labels(Self.target("web-7c9f-b") + [("__name__", "up")]), up.samples)],
+            series(names.successes, source) { 1e6 + 10 * $0 },
+            series(names.successes, destination) { 1e6 + 10 * $0 },
+            series(names.failures, source) { 1e6 + $0 },
+            series(names.failures, destination) { 1e6 + $0 + min(max($0, -2400), -2100) },
+        ]
+        try await node.write(Array(all.joined()))
+        return try await node.read {
+            try await TrafficCounter(storage: $0).count(
+                TrafficSelection(kind: .istio, measure: measure),
+                in: Slots(edges: [MeshNode.end - MeshNode.hour, MeshNode.end])
+            ).doubts
+        }
+    }
+
+    /// The measure `attempts` is left out, because it reads only the destination's proxy.
+    @Test(arguments: Measure.allCases.filter { $0 != .attempts })
+    func `every measure warns of ignored failures during an outage`(measure: Measure) async throws {
+        let during = try await doubts(of: measure, outage: -2400...(-2100))
+        #expect(during == [AssumedRetries.warning])
+        #expect(try await doubts(of: measure, outage: -900...(-600)) == [])
+    }
+
+    /// The outage has three failed scrapes, and only one of its two intervals overlaps the ignored failures.
+    @Test(arguments: [30, 60, 150, 300], [false, true])
+    func `an outage is found at any scrape interval`(interval: Int, isLate: Bool) async throws {
+        let step = Double(interval)
+        let middle: Double = isLate ? -2100 : -2400
+        let found = try await doubts(
+            of: .requests,
+            every: interval,
+            outage: middle - step...middle + step
+        )
+        #expect(found == [AssumedRetries.warning])
+    }
+
     @Test func `a pod that cannot be scraped causes no warning if no failure is ignored`()
         async throws
     {

@@ -133,6 +133,29 @@ import Testing
         #expect(warnedCount >= 3)
     }
 
+    @Test func `a failed read of up has its own warning`() async throws {
+        let node = MeshNode()
+        let destination: Labels = ["pod": "cart-1", "reporter": "destination"]
+        try await node.write([
+            ServiceReportTests.steady(1), ServiceReportTests.steady(1, destination),
+            ServiceReportTests.steady(1, destination.setting("response_code", to: "503")),
+        ])
+        func doubts(failing read: Int) async throws -> (all: Set<ByteString>, readCount: Int) {
+            try await node.read { base in
+                let storage = FailingStorage(base, failing: read)
+                let counts = try await TrafficCounter(storage: storage).count(
+                    TrafficSelection(kind: .istio, measure: .requests),
+                    in: Slots(edges: [MeshNode.end - MeshNode.hour, MeshNode.end])
+                )
+                return (counts.doubts, read - storage.readsBeforeFailure.load(ordering: .relaxed))
+            }
+        }
+        let plain = try await doubts(failing: 1000)
+        #expect(plain.all == [])
+        // The last read checks for deletions in the recordings, and the one before it reads `up`.
+        #expect(try await doubts(failing: plain.readCount - 2).all == [AssumedRetries.unchecked])
+    }
+
     @Test func `a counter continues from the last month although older blocks cannot be read`()
         async throws
     {

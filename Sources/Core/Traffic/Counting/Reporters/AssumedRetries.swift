@@ -9,23 +9,35 @@ internal import PromQL
 struct AssumedRetries: Sendable {
     static let warning: ByteString =
         "Some pods could not be scraped while other proxies reported extra failures. These failures look like retries and are not counted, but they may be real. The query up == 0 lists the pods."
-
-    /// How many milliseconds of `up` samples are read before the ignored failures.
-    ///
-    /// These samples show for how long the scrapes of a pod had already been failing.
-    private static let lookback = 3 * Slots.minute
+    /// The warning for ignored failures if `up` cannot be read.
+    static let unchecked: ByteString =
+        "Some failures look like retries and are not counted. They may be those of a pod that could not be scraped, but the metric up could not be read to check this."
 
     /// For each group of pods, the times at which failures beyond the group's own reports were ignored.
     private var times: [PodGroup: Coverage] = [:]
+    /// The longest scrape interval of the compared reporters, in milliseconds.
+    private var interval: Int64 = 0
 
+    /// The times at which the failures of any caller were ignored.
+    var allTimes: Coverage { times.values.reduce(into: Coverage()) { $0.add($1) } }
+
+    /// - Parameters:
+    ///   - pods: The pods whose reports were preferred to the ignored failures.
+    ///   - interval: The longest scrape interval of the edge's reporters, in milliseconds.
     mutating func add(
         _ ignored: Coverage,
-        for groups: Set<PodGroup>,
+        for pods: [ReportingPod],
+        interval: Int64,
         _ memory: MemoryAccount
     ) throws {
         guard !ignored.isEmpty else { return }
-        for group in groups {
+        self.interval = max(self.interval, interval)
+        var groups: Set<PodGroup> = []
+        for pod in pods {
+            let group = PodGroup(of: pod)
+            guard !groups.contains(group) else { continue }
             try memory.charge(group.size + 16 * ignored.spans.count)
+            groups.insert(group)
             times[group, default: Coverage()].add(ignored)
         }
     }
@@ -35,14 +47,16 @@ struct AssumedRetries: Sendable {
         guard let start = times.values.compactMap(\.spans.first?.lowerBound).min(),
             let end = times.values.compactMap(\.spans.last?.upperBound).max()
         else { return Coverage() }
-        let span = start - Self.lookback...end
+        // Read three more scrapes on each side, because most of an outage may lie before or after the ignored failures.
+        let margin = 3 * max(interval, Slots.minute)
+        let span = start - margin...end + margin
         let groups = Array(times.keys)
         let selector =
             try LabelMatcher.selector(including: groups.map(\.labels))
             + LabelMatcher.selector(of: "pod", prefixes: groups.map(\.prefix))
         // Summaries are cheap to read and show each scrape failure that follows a success, but not when the failures
         // end. So all samples are read only for the pods that the summaries cannot rule out.
-        let use = CountingTimes.summaryUse(edges: [span.lowerBound, start, end])
+        let use = CountingTimes.summaryUse(edges: [span.lowerBound, start, end, span.upperBound])
         let suspects = try await search(selector, in: span, use: use, storage).targets
         guard !suspects.isEmpty else { return Coverage() }
         let pods = try LabelMatcher.selector(including: Array(suspects))

@@ -22,8 +22,8 @@ struct EdgeActivity {
     private static let mostAttempts = 11.0
 
     var times = ReportedTimes()
-    /// The pods that run the reporters.
-    var podGroups: Set<PodGroup> = []
+    /// The pod of each series of the reporters.
+    var pods: [ReportingPod] = []
     /// For each cell, the events of the samples whose timestamps lie in that cell.
     private var exact: [Events]
     /// For each cell, an upper bound on the events that another reporter could count in that cell.
@@ -68,7 +68,7 @@ struct EdgeActivity {
     /// If `shares` is nil, all events are added.
     mutating func add(_ other: EdgeActivity, shares: [Double]?) {
         times.add(other.times)
-        podGroups.formUnion(other.podGroups)
+        pods += other.pods
         for cell in exact.indices {
             origins[cell] = min(origins[cell], other.origins[cell])
             exact[cell].add(other.exact[cell], times: shares?[cell] ?? 1)

@@ -1,5 +1,8 @@
 internal import MetricsModel
 
+/// The labels of one series of a proxy, and the name of the caller whose requests the series counts.
+typealias ReportingPod = (series: Labels, caller: String)
+
 /// The scrape targets that are the same kind of proxy in the pods of one workload.
 ///
 /// An `up` series has no label for its workload, so the pods are recognised by their names.
@@ -16,12 +19,13 @@ struct PodGroup: Hashable, Sendable {
     /// The scraped port, which tells a pod's proxy from its application.
     private let port: [UInt8]
 
-    /// Creates the group of a target that reports the requests of `caller`.
+    /// Creates the group of a pod that reports a caller's requests.
     ///
     /// The pods of a waypoint proxy are not named after the caller; they share all but the last part of their names.
-    init(of target: Labels, caller: String) {
+    init(of pod: ReportingPod) {
+        let target = pod.series.keeping(Instrument.targetLabels)
         let name = Self.name(of: target)
-        let workload = Array(caller.utf8) + [Self.hyphen]
+        let workload = Array(pod.caller.utf8) + [Self.hyphen]
         let length =
             name.starts(with: workload) ? workload.count : Self.prefixLengths(of: name).last
         self.init(of: target, prefixLength: length ?? 0)

@@ -44,7 +44,10 @@ struct ReporterComparison {
     ) throws -> [Member] {
         let (earlier, cells) = (counted[edge], times.cells)
         guard earlier != nil || !followed.isEmpty else { return members }
-        try memory.charge(max(1, followed.count) * cells.count * EdgeActivity.bytesPerCell)
+        let size =
+            cells.count * EdgeActivity.bytesPerCell
+            + members.count * MemoryLayout<ReportingPod>.stride
+        try memory.charge(max(1, followed.count) * size)
         let activity = try activity(of: members, reach: reach, check: check)
         let shares = earlier.map {
             self.shares(of: activity, members[0].entry.report.flow, beyond: $0)
@@ -78,7 +81,8 @@ struct ReporterComparison {
             }
             try assumedRetries.add(
                 Coverage(ignored.map { cells[$0] }),
-                for: earlier.podGroups,
+                for: earlier.pods,
+                interval: reach,
                 memory
             )
         }
@@ -102,11 +106,12 @@ struct ReporterComparison {
     ) throws -> EdgeActivity {
         let cells = times.cells
         var activity = EdgeActivity(cells)
+        activity.pods = members.map {
+            ($0.entry.instrument.labels, $0.entry.report.flow.caller.name)
+        }
         for (entry, growth) in members {
             try check()
             let (reach, isFailure) = (max(reach, growth.interval), entry.isFailure)
-            let group = PodGroup(of: entry.instrument.target, caller: entry.report.flow.caller.name)
-            if activity.podGroups.insert(group).inserted { try memory.charge(group.size) }
             try forEachStep(of: (entry, growth)) {
                 activity.add($1, isFailure: isFailure, of: $0, in: cells, reach: reach)
             }
@@ -129,7 +134,7 @@ struct ReporterComparison {
         // different durations and sizes for the same requests.
         let shares = activity.shares(
             beyond: earlier,
-            tolerance: measure == .durationSum || measure == .tcpBytes ? 1.5 : 1.05,
+            tolerance: measure.isSum ? 1.5 : 1.05,
             mayBeBypassed: flow.reporter == "waypoint"
         )
         if activity.hasUncountedExcess(over: earlier, shares: shares) { undercounted.append(flow) }
