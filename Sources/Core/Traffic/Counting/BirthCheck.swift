@@ -61,6 +61,11 @@ struct BirthCheck {
             times.cutoffs = counts.missedCutoffs
             counts = try await count(times, isLonger)
         }
+        // The samples around one gap can reveal a further gap, whose samples were omitted too.
+        if !counts.missedCutoffs.isEmpty {
+            times.cutoffs.formUnion(counts.missedCutoffs)
+            counts = try await count(times, isLonger)
+        }
         for time in returns.targets { counts.addDoubt(unscraped, at: time) }
         for series in returns.series.values where !returns.targets.contains(series.gap.upperBound) {
             counts.addDoubt(series.warning, at: series.gap.upperBound)

@@ -74,6 +74,16 @@ struct Births {
         targets[target]?.watched.contains(time) == true
     }
 
+    /// The gap of at most a day that ends at `time`, if a target is then scraped again after more than a pause.
+    func gap(of target: Labels, endingAt time: Int64) -> ClosedRange<Int64>? {
+        guard let spans = targets[target]?.watched.spans, !isScraped(target, at: time),
+            let start = spans[..<spans.partitioningIndex { $0.upperBound >= time }].last?
+                .upperBound,
+            (CounterReading.longestPause + 1...Self.longestGap).contains(time - start)
+        else { return nil }
+        return start...time
+    }
+
     /// Whether a series begins more than ``CounterReading/longestPause`` after the earliest sample of any target.
     func beginsLate(_ life: Lifetime) -> Bool { life.start - start > CounterReading.longestPause }
 

@@ -7,12 +7,14 @@ struct CountingTimes: Sendable {
     ///
     /// A reporter is a service mesh proxy that counts a request in its metrics. The first cell covers the lookback
     /// before the slots.
-    let cells: Slots
+    private(set) var cells: Slots
     /// The time range of the samples to read.
     ///
     /// The range begins before the slots, because the earlier samples show which series are new. It ends after the
     /// slots, because other proxies may report the same requests in later samples.
     let samples: TimeRange
+    /// The usual length of a cell in milliseconds.
+    private let cellLength: Int64
     private let now: Int64
     /// The series that look new but existed, or may have existed, before the counted range, keyed by their labels.
     var returns: [Labels: NewSeries.Return] = [:]
@@ -43,7 +45,8 @@ struct CountingTimes: Sendable {
         // summaries.
         let isCoarse =
             range.length > 6 * Slots.hour && range.length / Int64(slots.count) > 20 * Slots.minute
-        let edges = Slots(range, length: isCoarse ? Slots.hour : 5 * Slots.minute).edges
+        cellLength = isCoarse ? Slots.hour : 5 * Slots.minute
+        let edges = Slots(range, length: cellLength).edges
         (self.slots, cells) = (slots, Slots(edges: [range.lowerBound - lookback] + edges))
         samples = TimeRange(
             start: range.lowerBound - lookback,
@@ -52,6 +55,16 @@ struct CountingTimes: Sendable {
     }
 
     var hasRemovals: Bool { removals.concern(samples.start...samples.end) }
+
+    /// Returns these times, with the lookback divided into cells from `time` on.
+    func comparing(since time: Int64) -> CountingTimes {
+        let start = max(time.roundedDown(to: cellLength), samples.start + 1)
+        guard start < slots.range.lowerBound else { return self }
+        var times = self
+        let earlier = Slots(start...slots.range.lowerBound, length: cellLength).edges
+        times.cells = Slots(edges: [samples.start] + earlier + cells.edges.dropFirst(2))
+        return times
+    }
 
     /// How many milliseconds one series of a scrape may lag behind the other series before the count gets a warning.
     static func usualDelay(interval: Int64) -> Int64 { max(2 * interval, Slots.minute) }

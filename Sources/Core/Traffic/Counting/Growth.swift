@@ -32,6 +32,12 @@ struct Growth {
     private let newShare: Double
     /// The gaps whose events do not count, because the target was not scraped or the samples were deleted.
     private var skippedGaps = Coverage()
+    /// The skipped gaps whose events are taken from another reporter, in ascending order.
+    private(set) var replacedGaps: [ClosedRange<Int64>] = []
+    /// The fraction of a skipped gap's events that counts nevertheless, keyed by the gap's end time.
+    ///
+    /// If a series begins at such a time, the fraction applies to its first value; see ``ReturningPods``.
+    var gapWeights: [Int64: Double] = [:]
     /// The ends of the interruptions that count as resets, even if the next value is not lower.
     private var assumedResets: Set<Int64> = []
     /// The ends of the interruptions for which the samples do not show whether the counter was reset.
@@ -117,8 +123,14 @@ struct Growth {
             && points[next - 1].time < end && points[next - 1].value != points[next].value
     }
 
+    /// Leaves the events of a gap, which ends with a sample of this series, to another reporter.
+    mutating func replace(_ gap: ClosedRange<Int64>) {
+        if form == .counter, !skippedGaps.contains(gap.upperBound - 1) { replacedGaps.append(gap) }
+        skip(gap)
+    }
+
     /// Leaves out the events between the two consecutive samples at the ends of `gap`.
-    mutating func skip(_ gap: ClosedRange<Int64>) {
+    private mutating func skip(_ gap: ClosedRange<Int64>) {
         skippedGaps.add(gap.lowerBound...gap.upperBound - 1)
         omissions.append(gap.upperBound)
     }
@@ -151,10 +163,13 @@ struct Growth {
             case (.rate, _):
                 step.weight = Double(distance > 5 * Slots.minute ? interval : distance) / 1000
             case (_, nil):
-                guard isBorn else { continue }
-                step.weight = newShare
+                guard let weight = isBorn ? 1 : gapWeights[point.time] else { continue }
+                step.weight = weight * newShare
             case (_, let previous?):
-                if !skippedGaps.isEmpty, skippedGaps.contains(point.time - 1) { continue }
+                if !skippedGaps.isEmpty, skippedGaps.contains(point.time - 1) {
+                    guard let weight = gapWeights[point.time] else { continue }
+                    step.weight = weight
+                }
                 if !assumedResets.isEmpty, assumedResets.contains(point.time) {
                     resets += 1
                 } else if previous.value <= point.value {

@@ -41,19 +41,23 @@ struct NewSeries: Sendable {
     /// If the target's process has just started, the series are added only if both of these conditions hold:
     /// - The series began while the target was already being scraped.
     /// - A deletion or retention may have removed samples from the range that was read.
+    ///
+    /// - Parameter endsGap: Whether the series begin with the scrape that ends a gap, so that their target is not new.
     mutating func add(
         _ life: Lifetime,
         part: Int,
         of instrument: Instrument,
         _ births: Births,
-        _ times: CountingTimes
+        _ times: CountingTimes,
+        endsGap: Bool = false
     ) {
         let target = instrument.target
-        let mayBeCut = times.hasRemovals && births.isScraped(target, at: life.start)
+        let isKnown = endsGap || births.isScraped(target, at: life.start)
+        let mayBeCut = times.hasRemovals && isKnown
         guard mayBeCut || !births.hasJustStarted(target) else { return }
         for series in instrument.parts[part].replicas {
             starts[instrument.source.labels(at: series)] = (
-                life.start, life.firstValue, !births.isScraped(target, at: life.start),
+                life.start, life.firstValue, !isKnown,
                 Births.isBurst(
                     life.firstValue,
                     followedBy: life.firstRate,

@@ -65,7 +65,7 @@ struct SeriesCounting {
                 )
             )
         }
-        counts.missedCutoffs.formUnion(survey.comparison.missedCutoffs)
+        counts.missedCutoffs.formUnion(survey.missedCutoffs)
         if reading.hasSkippedValues || survey.reading.hasSkippedValues {
             counts.addDoubt(CounterReading.skippedValues)
         }
@@ -151,18 +151,20 @@ struct SeriesCounting {
         if growth.isBorn || isOnlyReporter(before: life.start) {
             counts.newTargets.add(life, on: entry.instrument.target, births)
         }
-        if growth.isBorn {
+        let endsGap = growth.gapWeights[life.start] != nil
+        if growth.isBorn || endsGap {
             counts.newSeries.add(
                 life,
                 part: entry.instrument.parts.count - 1,
                 of: entry.instrument,
                 births,
-                times
+                times,
+                endsGap: endsGap
             )
         }
         guard !growth.isBorn, !selection.measure.hasBuckets else { return }
         counts.hasUnexplainedBirths = true
-        if entry.report.flow.outcome == .failure, births.isWatched(at: life.start) {
+        if entry.report.flow.outcome == .failure, births.isWatched(at: life.start), !endsGap {
             counts.addDoubt(
                 "Some pods had failures before they were first scraped. These may be old, and count only if the other side has seen them.",
                 at: life.start

@@ -44,6 +44,10 @@ struct SeriesSurvey {
     private(set) var births = Births()
     private(set) var pauses = TargetPauses()
     private(set) var comparison: ReporterComparison
+    /// The times at which the comparison needs samples that block summaries may have omitted.
+    ///
+    /// See ``TrafficCounts/missedCutoffs``.
+    private(set) var missedCutoffs: Set<Int64> = []
     private let selection: TrafficSelection
     private let times: CountingTimes
     private let memory: MemoryAccount
@@ -107,6 +111,29 @@ struct SeriesSurvey {
     /// Returns the instruments whose events count at least in part, each with the ``Growth`` that counts them.
     mutating func decide(check: () throws -> Void) throws -> [Member] {
         births.finish(scrapes: times.scrapes)
+        var comparison = comparison
+        var decided = try compare(entries, with: &comparison, check: check)
+        (self.comparison, missedCutoffs) = (comparison, comparison.missedCutoffs)
+        guard var pods = try ReturningPods(among: decided, of: selection.measure, times, in: memory)
+        else { return decided }
+        // A gap may have begun before the counted range. Repeat the comparison since then, to learn how many failures
+        // were taken from other reporters.
+        comparison = ReporterComparison(selection, pods.times, in: memory)
+        let repeated = entries.filter { pods.callers.contains($0.report.flow.caller.name) }
+        let compared = try compare(repeated, with: &comparison, check: check)
+        try pods.addMissingFailures(to: &decided, beyond: compared, check: check)
+        missedCutoffs.formUnion(comparison.missedCutoffs)
+        missedCutoffs.formUnion(
+            Set(pods.times.cells.edges).subtracting(times.cells.edges).subtracting(times.cutoffs)
+        )
+        return decided
+    }
+
+    private func compare(
+        _ entries: [Entry],
+        with comparison: inout ReporterComparison,
+        check: () throws -> Void
+    ) throws -> [Member] {
         var decided: [Member] = []
         for (rank, entries) in Dictionary(grouping: entries, by: \.rank).sorted(by: {
             $0.key < $1.key
@@ -142,11 +169,20 @@ struct SeriesSurvey {
             times
         )
         growth.previousScrape = pauses.start(ofPauseEndingAt: life.start, on: target)
-        for (before, after) in zip(life.runs, life.runs.dropFirst()) {
-            let middle = (before.upperBound + after.lowerBound) / 2
+        func replaceIfFilled(_ gap: ClosedRange<Int64>) {
+            let middle = (gap.lowerBound + gap.upperBound) / 2
             if hasOtherReporter(than: entry, at: middle), !births.isScraped(target, at: middle) {
-                growth.skip(before.upperBound...after.lowerBound)
+                growth.replace(gap)
             }
+        }
+        // A proxy creates a series with its first event, so a series of failures often begins at the end of a gap.
+        if entry.isFailure, !growth.isBorn, life.firstValue > 0,
+            let gap = births.gap(of: target, endingAt: life.start)
+        {
+            replaceIfFilled(gap)
+        }
+        for (before, after) in zip(life.runs, life.runs.dropFirst()) {
+            replaceIfFilled(before.upperBound...after.lowerBound)
         }
         return growth
     }

@@ -8,7 +8,7 @@ internal import PromQL
 /// the pod tells the two cases apart.
 struct AssumedRetries: Sendable {
     static let warning: ByteString =
-        "Some pods could not be scraped while other proxies reported extra failures. These failures look like retries and are not counted, but they may be real. The query up == 0 lists the pods."
+        "Some pods could not be scraped while other proxies reported extra failures. These failures may be real, but they look like retries and count only if the pods report them later. The query up == 0 lists the pods."
     /// The warning for ignored failures if `up` cannot be read.
     static let unchecked: ByteString =
         "Some failures look like retries and are not counted. They may be those of a pod that could not be scraped, but the metric up could not be read to check this."
