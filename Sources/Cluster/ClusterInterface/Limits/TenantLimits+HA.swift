@@ -22,8 +22,9 @@ extension TenantLimits {
             .labelName(\.haReplicaLabel),
             usedBy: [.distributor],
             """
-            The label that has a different value for each HA replica. It is removed before series are stored. If it is \
-            the same label as `limits.haClusterLabel`, there is no deduplication.
+            The label that has a different value for each HA replica. It is removed before series are stored. If the \
+            configuration gives `limits.haClusterLabel` the same value, the process does not start. If a tenant's \
+            overrides make the two equal, that tenant has no deduplication.
             """
         ),
         LimitDefinition(

@@ -41,7 +41,7 @@ extension TenantLimits {
             cortexDefault: "0",
             """
             The out-of-order window. Out-of-order samples are accepted if they are at most this old; with 0, all of \
-            them are refused. A large window allows backfilling data of any age.
+            them are refused. A large window allows backfilling old data.
             """
         ),
         LimitDefinition(
@@ -50,7 +50,10 @@ extension TenantLimits {
             usedBy: [.distributor, .ingester],
             isUnlimitedAtZero: true,
             refusals: ["greater_than_max_sample_age", "exemplar_too_old"],
-            "Samples older than this are refused, even if they are in order; 0 is no limit."
+            """
+            Samples older than this are refused, even if they are in order. 0 is no limit, but samples from before the \
+            year 2000 are always refused.
+            """
         ),
         LimitDefinition(
             "creationGracePeriod",

@@ -15,7 +15,7 @@ extension HATrackerSettings {
             """
             Engram fails over to another HA replica once the elected replica has sent nothing for this long. The \
             timeout must be longer than the time between a replica's write requests, and longer than the sum of \
-            `haTracker.updateTimeout`, `haTracker.updateJitter` and `haTracker.pollInterval`.
+            `haTracker.updateTimeout`, `haTracker.updateJitter` and 1.2 times `haTracker.pollInterval`.
             """
         ),
         ConfigurationKey(
@@ -61,7 +61,7 @@ extension HATrackerSettings {
             """
             Size of the failover buffer, which holds recent requests of the HA replicas that are not elected. After a \
             failover, Engram replays the new replica's buffered samples to fill the gap. With 0, each failover leaves \
-            a gap as long as the failover timeout.
+            a gap as long as the failover timeout. The default is lower if `process.memory` is small.
             """
         ),
     ]

@@ -69,9 +69,10 @@ extension IngesterSettings {
             .bytes(0...17_592_186_044_416),
             for: ingesters,
             """
-            Bytes of memory that recent samples and their series may use; 0 is about half of `process.memory`. At 80% \
-            of the limit, the oldest samples of the largest tenants are flushed early. Near the limit, tenants that \
-            use more than their share of this memory get status 503 for writes.
+            Bytes of memory that recent samples and their series may use. With 0, the limit is about half of \
+            `process.memory`, or about a third in an `engram` with little memory. At 80% of the limit, the oldest \
+            samples of the largest tenants are flushed early. Near the limit, tenants that use more than their share \
+            of this memory get status 503 for writes.
             """
         ),
     ]

@@ -141,8 +141,9 @@ package struct ObjectSettings: Sendable, Equatable {
             .optionalText("ID"),
             for: readers,
             """
-            The ID of the S3 access key. If the `objects` section sets neither an access key nor a credentials file, \
-            Engram takes the credentials from the `AWS_…` environment variables.
+            The ID of the S3 access key. If no access key is set, and `objects.credentialsFile` and `objects.profile` \
+            are empty too, Engram looks for credentials in the `AWS_…` environment variables and in \
+            `~/.aws/credentials`; see docs/operation/objects.md for the order.
             """
         ),
         ConfigurationKey(

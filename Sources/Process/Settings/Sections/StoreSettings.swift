@@ -43,7 +43,10 @@ package struct StoreSettings: Sendable, Equatable {
             "store.poolSize",
             \.store.poolSize,
             .integer(1...256),
-            "Largest number of connections that this process opens to the store."
+            """
+            Size of this process's pool of connections to PostgreSQL. With SQLite, it is the size of the pool for \
+            reads; writes have their own connection.
+            """
         ),
         ConfigurationKey(
             "store.migrateAtStart",

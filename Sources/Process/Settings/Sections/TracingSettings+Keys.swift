@@ -10,8 +10,9 @@ extension TracingSettings {
             .traceEndpoint,
             masking: TraceEndpoint.masked,
             """
-            Where the process sends its own [traces](../operation/tracing.md). If this is empty, tracing is off. If \
-            the URL has no path, Engram appends `/v1/traces`, or `/api/v2/spans` for Zipkin.
+            Where the process sends its own [traces](../operation/tracing.md). If neither this key nor OpenTelemetry's \
+            `OTEL_…` environment variables set an endpoint, tracing is off. If the URL has no path, Engram appends \
+            `/v1/traces`, or `/api/v2/spans` for Zipkin.
             """
         ),
         ConfigurationKey(
@@ -65,7 +66,10 @@ extension TracingSettings {
             "tracing.maxRate",
             \.tracing.sampling.maximumRate,
             .integer(1...1_000_000),
-            "Maximum number of traces that a process starts per second for each tenant and route."
+            """
+            Maximum number of traces that a process starts per second for each tenant and route. Requests with and \
+            without trace headers are counted separately.
+            """
         ),
     ]
 }
