@@ -217,17 +217,8 @@ struct FetchStage: Sendable {
             }
             let selections = read.selections(selector.matchers, in: selector.range)
             let source: any SizedSource
-            if let labels = selector.countedBy,
-                let groups = try await selections.first?
-                    .groupCounts(
-                        by: (labels + [Labels.sender]).distinctByBytes(),
-                        fewestInBlocks: settings.fewestCounted,
-                        options,
-                        memory: memory
-                    ),
-                // Series that differ only in their `__sender__` label must count as one series. The groups count them
-                // separately, so the counts are usable only if no group has that label.
-                groups.allSatisfy({ $0.labels.value(of: Labels.sender) == nil })
+            if let labels = selector.countedBy, let selection = selections.first,
+                let groups = try await groupCounts(of: selection, by: labels, options, memory)
             {
                 source = CountedGroups(groups.map { ($0.labels, $0.count) }, of: selector)
             } else {
@@ -236,6 +227,30 @@ struct FetchStage: Sendable {
             span?.set("engram.series", source.seriesCount)
             return source
         }
+    }
+
+    /// Counts series without reading their samples; nil if that is not possible.
+    ///
+    /// Series that differ only in their `__sender__` label must count as one series. Ingesters count them separately,
+    /// so the counts are usable only if no series has that label.
+    private func groupCounts(
+        of selection: TenantSelection,
+        by labels: [String],
+        _ options: TenantSelection.Options,
+        _ memory: MemoryAccount
+    ) async throws -> [GroupCount]? {
+        // Ingesters group by at most two labels. If the query needs both, a second request looks for senders.
+        let hasRoom = labels.count < 2
+        guard
+            let groups = try await selection.groupCounts(
+                by: hasRoom ? (labels + [Labels.sender]).distinctByBytes() : labels,
+                fewestInBlocks: settings.fewestCounted,
+                options,
+                memory: memory
+            ), groups.allSatisfy({ $0.labels.value(of: Labels.sender) == nil })
+        else { return nil }
+        if hasRoom { return groups }
+        return try await selection.labelValues(Labels.sender).isEmpty ? groups : nil
     }
 
     /// Fetches series, and joins the series that differ only in their `__sender__` label.

@@ -87,12 +87,37 @@ import Testing
                 ("histogram_count(increase(h[1h]))", total),
                 ("sum(increase(d_total{__sender__!=''}[1h]))", total),
                 ("sum(last_over_time(c_total[1h]))", total), ("count(d_total offset 8m)", 1),
+                ("count by (job, instance) (d_total offset 8m)", 1),
                 ("count(last_over_time(d_total{__sender__!=''}[1h]))", 8),
             ] {
                 let body = try await client.post("/api/v1/query", "query=" + query).body
                 let values = body.matches(of: /"value":\[\d+,"(.*?)"/).map { Int($0.1) }
                 #expect(values == [expected] && !body.contains("__sender__"), "\(query): \(body)")
             }
+        }
+    }
+
+    /// The series has more samples than the limit allows, so only a query that does not read them succeeds.
+    @Test(arguments: [("", true), ("job", true), ("job, a", true), ("job, a, b", false)])
+    func `series without senders are counted by up to two labels without their samples`(
+        labels: String,
+        isCounted: Bool
+    ) async throws {
+        var limits = TenantLimits()
+        limits.maxSamplesPerQuery = 3
+        try await TestNode(limits: LimitsTable(defaults: limits)).serve { client async throws in
+            let lines = (0..<10).map { "m 1 \(TestNode.now - 1000 * Int64($0))\n" }.reversed()
+                .joined()
+            _ = try await client.send(
+                .post,
+                "/api/v1/import/prometheus",
+                body: ByteBuffer(string: lines)
+            ) {
+                $0[.contentType] = "text/plain"
+            }
+            let query = "query=count by (\(labels)) (m)"
+            let body = try await client.post("/api/v1/query", query).body
+            #expect(body.contains(isCounted ? #","1"]"# : "max_samples_per_query"), "\(body)")
         }
     }
 
