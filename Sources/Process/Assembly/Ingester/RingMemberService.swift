@@ -32,9 +32,12 @@ struct RingMemberService: Service {
             return
         }
         if reason == .fenced { throw FencedError() }
-        // Return if the ingester does not serve reads. In that case its replay did not finish, so the log still has
-        // unflushed samples.
-        guard node.ingester.life.takesReads else { return }
+        // An ingester serves reads as soon as its replay has finished.
+        guard node.ingester.life.takesReads else {
+            return logger.warning(
+                "stopping without a flush because the replay did not finish; keep the log and start this ingester again"
+            )
+        }
         node.rememberStored()
         guard gaps.gap == nil else {
             return logger.warning(
