@@ -53,7 +53,8 @@ def problems_of(objects: list[Any], routes: list[Route], has_tokens: bool) -> It
             continue
         prefix = max((each for each in backends if is_below(route.path, each)), key=len, default="")
         if not prefix:
-            if has_tokens or route.scope == "write":
+            is_query = route.scope == "read" and route.path.startswith("/prometheus/") and not route.is_for_operators
+            if has_tokens or route.scope == "write" or is_query:
                 yield f"{route.path} is not passed on"
             continue
         backend = backends[prefix]

@@ -32,7 +32,7 @@ query:
   - /
   {{- else }}
   {{- /* Each is named, because a proxy cannot leave out /prometheus/api/v1/admin. */}}
-  {{- range list "query" "query_range" "query_exemplars" "series" "labels" "label" "metadata" "format_query" "parse_query" "read" "export" "rules" "alerts" "search" "cardinality" "status" "features" }}
+  {{- range list "query" "query_range" "query_exemplars" "series" "labels" "label" "metadata" "format_query" "parse_query" "read" "export" "rules" "alerts" "search" "cardinality" "status" "features" "services" "objectives" "retention" }}
   - /prometheus/api/v1/{{ . }}
   {{- end }}
   - /prometheus/federate
