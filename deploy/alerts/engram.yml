@@ -138,11 +138,13 @@ groups:
           runbook_url: docs/alerts.md#engrammemorynearlimit
 
       - alert: EngramCompactionStands
-        # The metric is 0 until the first success; then the time counts from the start of the oldest compactor.
+        # The metric is 0 until the first success, so until then the time counts from the start of the oldest compactor.
+        # If no querier has a compactor, it counts from the start of the oldest querier.
         expr: |
           time() - (
             max(engram_compactor_last_success_timestamp_seconds > 0)
             or min(process_start_time_seconds and engram_compactor_last_success_timestamp_seconds)
+            or min(process_start_time_seconds and engram_querier_waiting_queries)
           ) > 6 * 3600
         for: 1h
         labels: {severity: warning}

@@ -167,6 +167,19 @@ tests:
         eval_time: 598m
         exp_samples: []
 
+  - name: a cluster in which no querier compacts
+    interval: 1m
+    input_series:
+      - {series: 'engram_querier_waiting_queries{instance="q"}', values: 0x600}
+      - {series: 'process_start_time_seconds{instance="q"}', values: 0x600}
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="EngramCompactionStands"})
+        eval_time: 5h
+        exp_samples: []
+      - expr: count(ALERTS{alertname="EngramCompactionStands", alertstate="firing"})
+        eval_time: 8h
+        exp_samples: [{labels: '{}', value: 1}]
+
   - name: a bucket that is well, and then fails in each way
     interval: 1m
     input_series:
