@@ -24,8 +24,8 @@ extension IngesterSettings {
             for: ingesters,
             """
             When the write-ahead log is synced to disk: `batch` before a write is acknowledged, `interval` every \
-            `ingester.walSyncInterval`, `off` never. With `interval` or `off`, a machine failure can silently lose \
-            acknowledged samples.
+            `ingester.walSyncInterval`, `off` only when a segment file of the log is closed. With `interval` or `off`, \
+            a machine failure can silently lose acknowledged samples.
             """
         ),
         ConfigurationKey(

@@ -30,7 +30,7 @@ extension QuerierSettings {
             \.roles.querying.lookbackDelta,
             .milliseconds(.seconds(1)...Duration.seconds(86_400)),
             for: queriers,
-            "How far back an instant selector looks for the newest sample of a series."
+            "How far back an instant selector looks for a sample, unless the request sets `lookback_delta`."
         ),
         ConfigurationKey(
             "querier.maxSamples",
@@ -87,7 +87,8 @@ extension QuerierSettings {
             for: queriers,
             """
             Maximum number of concurrent queries per process; further ones wait. A tenant with no running query may \
-            start one even at the limit, so that busy tenants do not block it.
+            start one even at the limit, so that busy tenants do not block it. Even then, the total stays within four \
+            times the limit. Queries of rules do not count.
             """
         ),
         ConfigurationKey(

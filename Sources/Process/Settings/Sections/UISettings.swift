@@ -51,9 +51,9 @@ package struct UISettings: Sendable, Equatable {
             .traceService,
             for: [.engram, .querier],
             """
-            Template for the service name that a service mesh workload has in Jaeger. Engram uses this name to search \
-            for the workload's traces. `{app}`, `{workload}` and `{namespace}` are replaced by the workload's app, \
-            name and namespace.
+            Template for the service name that an Istio workload has in Jaeger. Engram uses this name to search for \
+            the workload's traces. `{app}`, `{workload}` and `{namespace}` are replaced by the workload's app, name \
+            and namespace. If the workload has no app, `{app}` is its name.
             """
         ),
         ConfigurationKey(
@@ -62,8 +62,8 @@ package struct UISettings: Sendable, Equatable {
             .link(with: "{service}"),
             for: [.engram, .querier],
             """
-            [URL template](../guides/mesh.md#traces) for links to a trace search. For Jaeger you can leave it empty, \
-            because Engram derives these links from `ui.traceLink`.
+            [URL template](../guides/mesh.md#traces) for links to a trace search. If it is empty and `ui.traceLink` \
+            ends in `/trace/{trace_id}`, Engram derives links to Jaeger's search from `ui.traceLink`.
             """
         ),
         ConfigurationKey(
