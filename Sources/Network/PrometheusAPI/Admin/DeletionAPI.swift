@@ -41,7 +41,7 @@ package struct DeletionAPI: Sendable {
             route(
                 [.post, .put],
                 QueryAPI.paths("admin/tsdb/delete_series"),
-                "Deletes the samples of series in a time range.",
+                "Deletes the samples of series in a time range, which ends at the current time at the latest.",
                 parameters: [
                     .init(
                         "match[]",

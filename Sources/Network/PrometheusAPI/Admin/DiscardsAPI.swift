@@ -15,7 +15,7 @@ package struct DiscardsAPI: Sendable {
                 [.get],
                 ["/api/v1/discarded"],
                 for: .tenant,
-                "Lists the tenant's last 100 series for which samples, exemplars or metadata were refused.",
+                "Lists the tenant's last 100 series for which this distributor refused samples, exemplars or metadata.",
                 parameters: [
                     .init("reason", "only this reason, such as `label_value_too_long`")
                 ],

@@ -44,7 +44,7 @@ package struct HATrackerAPI: Sendable {
                 ],
                 answers: [
                     204:
-                        "the replica is elected; the header `X-Engram-Warning` says if this distributor has not seen it",
+                        "the replica is elected; if this distributor has not seen the replica, the header `X-Engram-Warning` says so",
                     404: "the tenant has no such cluster",
                     503: "the store does not answer",
                 ],

@@ -24,7 +24,7 @@ package struct OverridesAPI: Sendable {
     var routes: [Route] {
         let comment = Route.Parameter(
             "comment",
-            "the reason for the change, which is saved in the history; the header `X-Engram-Author` names the author"
+            "the reason for the change, in the URL; it is saved in the history. The header `X-Engram-Author` names the author"
         )
         let changed: KeyValuePairs = [
             200: "the limits are changed; `ETag` is their new version",
@@ -70,7 +70,7 @@ package struct OverridesAPI: Sendable {
                 scope: .admin,
                 "Restores an earlier version of the tenant's limits, and saves it as a new version.",
                 parameters: [
-                    .init("version", "the version to restore, from the history", example: "3"),
+                    .init("version", "a version from the history, in the URL", example: "3"),
                     comment,
                 ],
                 answers: changed,

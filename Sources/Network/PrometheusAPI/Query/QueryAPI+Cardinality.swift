@@ -67,7 +67,7 @@ extension QueryAPI {
                     .init("selector", "a selector for the series to list", example: "up"),
                     .init(
                         "start",
-                        "the start of the time range; by default 20 minutes before `end`"
+                        "the start of the time range; by default 20 minutes before `end` or now, whichever is earlier"
                     ),
                     .end, .limit,
                 ],
@@ -201,7 +201,7 @@ extension QueryAPI {
 extension Route.Parameter {
     fileprivate static let countedStart = Self(
         "start",
-        "the start of the time range; by default 24 hours before `end`"
+        "the start of the time range; by default 24 hours before `end` or now, whichever is earlier"
     )
 }
 

@@ -17,9 +17,9 @@ extension QueryAPI {
                 "Shows the tenant's retention, and any pending change that will remove samples when it takes effect.",
                 answer:
                     """
-                    `data` has `retention` and `retention_rules`; `pending` is null unless a change is pending. It \
-                    then has `takes_effect_at`, and lists in `earlier` the previous retention settings that still keep \
-                    samples
+                    `data` has `retention` and `retention_rules`; `pending` is null if no change is pending. \
+                    Otherwise `pending` has `takes_effect_at`, and lists in `earlier` the previous retention settings \
+                    that still keep samples
                     """,
                 retention
             ),

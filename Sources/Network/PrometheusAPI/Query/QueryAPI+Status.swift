@@ -52,7 +52,7 @@ extension QueryAPI {
                 "features",
                 by: [.get],
                 for: .optionalTenants,
-                "Lists the features that are on, by the names that Prometheus gives them.",
+                "Tells which features are on, by the names that Prometheus gives them.",
                 answer: "`data` lists the features of each category with `true` or `false`"
             ) { context, _ in FeaturesJSON.answer(features(for: context.requestedTenants)) },
         ]

@@ -141,7 +141,7 @@ package struct RuleConfigurationAPI: Sendable {
             route(
                 [.get],
                 "/{namespace}/{group}/history",
-                "Lists the versions of a rule group, newest first, each with its time, author and YAML.",
+                "Lists the last 100 versions of a rule group, newest first, each with its time, author and YAML.",
                 parameters: [Self.namespace, Self.group],
                 history
             ),
@@ -151,7 +151,7 @@ package struct RuleConfigurationAPI: Sendable {
                 "Restores an earlier version of a rule group, and saves it as a new version.",
                 parameters: [
                     Self.namespace, Self.group,
-                    .init("version", "the version to restore, from the history", example: "3"),
+                    .init("version", "a version from the history, in the URL", example: "3"),
                 ],
                 rollBack
             ),
@@ -202,7 +202,7 @@ package struct RuleConfigurationAPI: Sendable {
             summary,
             parameters: parameters,
             answers: methods == [.get]
-                ? [200: "YAML", 404: "there is no such group"]
+                ? [200: "YAML", 404: "the path names a group that does not exist"]
                 : [202: "the change is stored; it takes effect within some seconds"],
             // Send errors as plain text, because tools show the whole response body to the user.
             failure: { error, _ in .text(failure: error) },

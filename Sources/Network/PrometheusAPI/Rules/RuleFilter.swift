@@ -11,7 +11,7 @@ struct RuleFilter {
     }
 
     static let parameters: [Route.Parameter] = [
-        .init("type", "only `alert` or `record`"),
+        .init("type", "only alerting rules (`alert`) or only recording rules (`record`)"),
         .init("rule_name[]", "only rules with this name; repeat it for several"),
         .init("rule_group[]", "only this group; repeat it for several"),
         .init("file[]", "only this file or namespace; repeat it for several"),
@@ -19,7 +19,7 @@ struct RuleFilter {
         .init("rule_group", "the same as `rule_group[]`"),
         .init("file", "the same as `file[]`"),
         .init("match[]", "only rules whose labels match this selector; repeat it for several"),
-        .init("state", "only alerts in this state: `firing`, `pending`, `inactive` or `unknown`"),
+        .init("state", "only alerting rules that are `firing`, `pending`, `inactive` or `unknown`"),
         .init("health", "only rules with this health: `ok`, `err` or `unknown`"),
         .init("exclude_alerts", "`true` leaves out the alerts of each rule"),
         .init("group_limit", "maximum number of groups"),

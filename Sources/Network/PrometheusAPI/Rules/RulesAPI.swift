@@ -25,10 +25,10 @@ package struct RulesAPI: Sendable {
                     200: """
                     `data.groups`, as in Prometheus; a group's `file` is its rule file or its namespace. Each rule \
                     also has `samplesRead`, the number of samples that its last evaluation read. Three fields count \
-                    its evaluations that failed (`evaluationsFailed`), ran late by an interval or more \
-                    (`evaluationsMadeUp`) or were skipped (`evaluationsMissed`). A rule has `noSeriesSince` if its \
-                    query has found no series for a day. A group has `deliveryError` while its alerts do not reach a \
-                    receiver
+                    the rule's failed evaluations (`evaluationsFailed`), and its group's evaluations that ran late by \
+                    an interval or more (`evaluationsMadeUp`) or were skipped (`evaluationsMissed`). A rule has \
+                    `noSeriesSince` if its query has found no series for a day. A group has `deliveryError` while its \
+                    alerts do not reach a receiver
                     """
                 ],
                 handler: groups

@@ -17,7 +17,7 @@ extension PushAPI {
                 ],
                 for: .tenant,
                 scope: .write,
-                "Stores samples sent in the Prometheus text format or in OpenMetrics.",
+                "Stores samples sent in the Prometheus text format or in OpenMetrics. If the path has a Pushgateway grouping key, the status is 200 instead of 204.",
                 parameters: [Self.extraLabel, Self.timestamp],
                 answers: WriteResponse.answers,
                 failure: WriteResponse.response(to:of:),
