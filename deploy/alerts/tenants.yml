@@ -27,7 +27,12 @@ groups:
 
       - alert: EngramTenantSilent
         # Ends when the tenant has no more samples in memory, some hours later.
-        expr: time() - max by (tenant) (engram_ingester_newest_sample_timestamp_seconds) > 900
+        # The second metric includes the results of rules. It is used only until a restarted ingester gets a write.
+        expr: |
+          time() - (
+            max by (tenant) (engram_ingester_newest_sent_timestamp_seconds)
+            or max by (tenant) (engram_ingester_newest_sample_timestamp_seconds)
+          ) > 900
         for: 5m
         labels: {severity: warning}
         annotations:

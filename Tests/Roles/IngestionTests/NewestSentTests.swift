@@ -20,5 +20,6 @@ import Testing
             found.append(try await fixture.ingester.newestSent(by: .anonymous).map { $0 - start })
         }
         #expect(found == [nil, 2000, 2000, 2000, 9000])
+        #expect(fixture.ingester.newestSentTimes.map(\.time) == [start + 9000])
     }
 }

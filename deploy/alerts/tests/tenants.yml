@@ -14,6 +14,9 @@ tests:
       - {series: 'engram_ingester_newest_sample_timestamp_seconds{instance="a", tenant="big"}', values: 0+60x60}
       - {series: 'engram_ingester_newest_sample_timestamp_seconds{instance="b", tenant="big"}', values: 0x60}
       - {series: 'engram_ingester_newest_sample_timestamp_seconds{instance="b", tenant="small"}', values: 1800x60}
+      # The rules of this tenant keep writing after its sender has stopped.
+      - {series: 'engram_ingester_newest_sample_timestamp_seconds{instance="a", tenant="ruled"}', values: 0+60x60}
+      - {series: 'engram_ingester_newest_sent_timestamp_seconds{instance="a", tenant="ruled"}', values: 1800x60}
     alert_rule_test:
       - alertname: EngramTenantNearLimit
         eval_time: 1h
@@ -32,6 +35,10 @@ tests:
       - alertname: EngramTenantSilent
         eval_time: 1h
         exp_alerts:
+          - exp_labels: {severity: warning, tenant: ruled}
+            exp_annotations:
+              summary: The newest sample of ruled is 30m 0s old
+              runbook_url: docs/alerts.md#engramtenantsilent
           - exp_labels: {severity: warning, tenant: small}
             exp_annotations:
               summary: The newest sample of small is 30m 0s old

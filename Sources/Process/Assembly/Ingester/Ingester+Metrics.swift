@@ -5,7 +5,7 @@ package import Telemetry
 extension Ingester {
     /// The metrics that are computed at each scrape.
     @Sendable package func collectMetrics() -> [MetricFamily] {
-        let newest = newestTimes.map { tenant, time in
+        func series(of tenant: TenantID, time: Int64) -> MetricFamily.Series {
             MetricFamily.Series(
                 labels: [MetricLabel("tenant", tenant.name)],
                 value: .double(Double(time) / 1000)
@@ -29,7 +29,13 @@ extension Ingester {
             .gauge(
                 "engram_ingester_newest_sample_timestamp_seconds",
                 help: "Timestamp of the newest sample of a tenant in memory.",
-                newest
+                newestTimes.map(series)
+            ),
+            .gauge(
+                "engram_ingester_newest_sent_timestamp_seconds",
+                help:
+                    "Timestamp of the newest sample that a tenant has sent, without the results of its rules.",
+                newestSentTimes.map(series)
             ),
         ]
         return gauges.compactMap(\.self) + FlushMetrics.families(failingFlushes)

@@ -52,4 +52,11 @@ extension Ingester {
             return newest > .min ? (head.tenant, newest) : nil
         }
     }
+
+    /// The result of ``newestSent(by:)`` for each tenant that has one.
+    package var newestSentTimes: [(tenant: TenantID, time: Int64)] {
+        heads.unordered.compactMap { head in
+            head.state.withReadLock { $0.recent.newestSent }.map { (head.tenant, $0) }
+        }
+    }
 }
