@@ -265,8 +265,11 @@ groups:
           runbook_url: docs/alerts.md#engramfilesnearlimit
 
       - alert: EngramRulesFail
+        # The gauge covers groups with long intervals, whose failures are more than five minutes apart.
         expr: |
-          increase(engram_rules_failures_total[5m]) > 0 or increase(engram_rules_evaluations_missed_total[5m]) > 0
+          increase(engram_rules_failures_total[5m]) > 0
+          or increase(engram_rules_evaluations_missed_total[5m]) > 0
+          or engram_rules_failing > 0
         for: 10m
         labels: {severity: warning}
         annotations:

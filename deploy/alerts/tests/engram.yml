@@ -180,6 +180,16 @@ tests:
         eval_time: 8h
         exp_samples: [{labels: '{}', value: 1}]
 
+  - name: a rule that fails once an hour
+    interval: 1m
+    input_series:
+      - {series: 'engram_rules_failures_total{instance="q"}', values: 0x9 1x59}
+      - {series: 'engram_rules_failing{instance="q"}', values: 0x9 1x59}
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="EngramRulesFail", alertstate="firing"})
+        eval_time: 21m
+        exp_samples: [{labels: '{}', value: 1}]
+
   - name: a bucket that is well, and then fails in each way
     interval: 1m
     input_series:
