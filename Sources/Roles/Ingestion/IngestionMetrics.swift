@@ -83,7 +83,9 @@ final class IngestionMetrics: Sendable {
 
     private let series = Mutex<[TenantID: Gauge]>([:])
 
-    /// `engram_ingester_metadata_refused_total{reason}`; series are stored even if their metadata is refused.
+    /// Returns the counter of the metadata entries that were refused for `reason`.
+    ///
+    /// The ingester still stores the samples of a series whose metadata it refuses.
     private static func metadataRefused(_ reason: String) -> Counter {
         Counter(
             label: "engram_ingester_metadata_refused_total",
