@@ -48,7 +48,8 @@ enum APIReference {
           proxy in front of Engram should keep tenants away from these routes, and from all routes with the scope
           `admin`.
         - **Parameters** are in the URL or, with POST, in a form of at most 4 MiB
-          (`application/x-www-form-urlencoded` or `multipart/form-data`; other bodies are answered 415). The URL and
+          (`application/x-www-form-urlencoded` or `multipart/form-data`; other bodies are answered 415). Writes, remote read,
+          rollbacks of rules and changes of limits take their parameters only from the URL. The URL and
           the headers together may be at most 1 MiB long. A time is a number of seconds since 1970, with decimals if
           needed, or RFC 3339. A duration is a number of seconds or text such as `1h30m`.
         - **Methods.** HEAD works wherever GET does. If a path does not take a method, the answer is 405, and `Allow` lists
@@ -61,7 +62,8 @@ enum APIReference {
 
         ## Errors
 
-        Errors are JSON; remote write answers with plain text instead:
+        Remote write, imports, remote read, federation, the configuration of rules and `/config` report errors as plain
+        text. Most other routes report them as JSON:
 
         ```json
         {"status":"error","errorType":"bad_data","error":"no match[] parameter provided"}

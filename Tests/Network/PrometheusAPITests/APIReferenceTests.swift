@@ -19,6 +19,7 @@ import Testing
             parts.overrides = OverridesAPI(editor: OverridesRouteTests.Editor())
             parts.deletions = DeletionAPI(try #require(parts.query), store: store)
             parts.compactor = CompactorAPI { CompactionStatus() }
+            parts.ring = RingAPI(members: { [] }, forget: { _, _ in nil }, now: { 0 })
             parts.ruleConfiguration = RuleConfigurationAPI(
                 store: store,
                 limits: node.limits,

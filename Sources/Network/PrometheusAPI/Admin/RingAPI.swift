@@ -62,12 +62,15 @@ package struct RingAPI: Sendable {
             "Removes a dead ingester from the ring.",
             parameters: [
                 .init("forget", "the name of the ingester", example: "ingester-b"),
-                .init("force", "`true` removes it even if samples are missing until it comes back"),
+                .init(
+                    "force",
+                    "`true` removes the ingester even if queries then lack samples that only it has"
+                ),
             ],
             answers: [
-                200: "it is removed; the text says whether samples may be missing",
+                200: "the ingester is removed; the text says whether samples may be missing",
                 404: "no such ingester is on the ring",
-                409: "it stays on the ring, and the text says why",
+                409: "the ingester stays on the ring, and the text says why",
             ]
         ) { request, context in
             let parameters = try await QueryParameterReader(request, context, now: now())
