@@ -119,7 +119,9 @@ struct SeriesSurvey {
         // A gap may have begun before the counted range. Repeat the comparison since then, to learn how many failures
         // were taken from other reporters.
         comparison = ReporterComparison(selection, pods.times, in: memory)
-        let repeated = entries.filter { pods.callers.contains($0.report.flow.caller.name) }
+        let repeated = entries.filter {
+            pods.callers.contains(ByteString($0.report.flow.caller.name))
+        }
         let compared = try compare(repeated, with: &comparison, check: check)
         try pods.addMissingFailures(to: &decided, beyond: compared, check: check)
         missedCutoffs.formUnion(comparison.missedCutoffs)

@@ -54,7 +54,7 @@ struct ReturningPods {
     /// The times of the count, with cells that reach back to the start of the first gap.
     let times: CountingTimes
     /// The names of the workloads to which the pods belong.
-    let callers: Set<String>
+    let callers: Set<ByteString>
     /// The gaps that end in the counted range, and the earlier gaps that overlap them.
     private let gaps: [Group: [Gap]]
     private let isSum: Bool
@@ -83,7 +83,11 @@ struct ReturningPods {
             }
         }
         guard let start = gaps.values.joined().map(\.span.lowerBound).min() else { return nil }
-        callers = Set(gaps.values.joined().map { members[$0.member].entry.report.flow.caller.name })
+        callers = Set(
+            gaps.values.joined().map {
+                ByteString(members[$0.member].entry.report.flow.caller.name)
+            }
+        )
         (self.times, self.gaps) = (times.comparing(since: start), gaps)
         (isSum, reading) = (measure == .durationSum, CounterReading(in: memory))
     }
