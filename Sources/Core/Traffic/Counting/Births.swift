@@ -74,7 +74,9 @@ struct Births {
         targets[target]?.watched.contains(time) == true
     }
 
-    /// The gap of at most a day that ends at `time`, if a target is then scraped again after more than a pause.
+    /// Returns the gap in a target's scrapes that ends at `time`.
+    ///
+    /// The result is nil unless the gap is longer than ``CounterReading/longestPause`` and at most a day long.
     func gap(of target: Labels, endingAt time: Int64) -> ClosedRange<Int64>? {
         guard let spans = targets[target]?.watched.spans, !isScraped(target, at: time),
             let start = spans[..<spans.partitioningIndex { $0.upperBound >= time }].last?

@@ -123,7 +123,7 @@ struct Growth {
             && points[next - 1].time < end && points[next - 1].value != points[next].value
     }
 
-    /// Leaves the events of a gap, which ends with a sample of this series, to another reporter.
+    /// Skips a gap because another reporter has its events; the gap must end with a sample of this series.
     mutating func replace(_ gap: ClosedRange<Int64>) {
         if form == .counter, !skippedGaps.contains(gap.upperBound - 1) { replacedGaps.append(gap) }
         skip(gap)
