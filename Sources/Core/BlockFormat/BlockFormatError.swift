@@ -87,7 +87,7 @@ public struct BlockLocation: Equatable, Sendable {
 
 /// Why a block could not be built.
 public enum BlockBuildError: Error, Equatable, Sendable {
-    /// A label set was added twice; `key` is its series key.
+    /// A label set was added twice, or was added to a ``SortedBlockBuilder`` out of order; `key` is its series key.
     case duplicateSeries(key: [UInt8])
     /// The labels of one series have `size` bytes, more than fit into a page.
     case labelsTooLarge(size: Int, limit: Int)

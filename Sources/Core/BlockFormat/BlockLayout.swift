@@ -52,7 +52,7 @@ public enum BlockLayout {
 public enum BlockSection: UInt8, Sendable, CaseIterable {
     /// The directory itself; this case appears in errors and size reports, but never in the stored list of sections.
     case directory = 0
-    /// A label table for each metric.
+    /// One or more label tables for each metric.
     case labels = 1
     /// Distinct timestamp columns.
     case timestamps = 2

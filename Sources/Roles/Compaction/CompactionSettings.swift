@@ -28,7 +28,7 @@ public struct CompactionSettings: Sendable {
     ///
     /// A series with more samples is split over several blocks.
     package var maximumSeriesSize = Int.max
-    /// The limit in bytes on the directories of all input blocks together.
+    /// The limit in bytes on the directories of all input blocks together, if a merge has several input blocks.
     ///
     /// The same limit applies separately to the decoded samples that one series has in one input block.
     package var maximumInputSize = Int.max

@@ -29,7 +29,7 @@ public final class Compactor: Sendable {
     private let board = StatusBoard()
     let metrics = CompactionMetrics()
 
-    /// The maximum number of days that one pass merges.
+    /// The approximate maximum number of days that one pass merges.
     ///
     /// Further days wait for the next pass.
     private static let maximumQueue = 10_000

@@ -36,7 +36,7 @@ struct RetentionPass {
 
     /// The maximum number of blocks per tenant and pass, so that a backlog does not delay merges and other tenants.
     private static let maximumBlocks = 256
-    /// The maximum total size in bytes of one tenant's blocks that a pass rewrites.
+    /// A pass stops once the blocks that it has rewritten for one tenant reach this total size in bytes.
     private static let maximumSize = 2 << 30
     /// The maximum number of label pages that are decoded at the same time.
     private static let pagesPerStep = 32
@@ -61,7 +61,8 @@ struct RetentionPass {
         return jobs
     }
 
-    /// - Throws: ``StoreError`` if the lease is lost or the store does not answer, `CancellationError`.
+    /// - Throws: ``StoreError`` if the lease is lost or the store does not answer, the errors of the bucket,
+    ///   ``MergeTooLarge``, `CancellationError`.
     func run(_ jobs: [Job]) async throws -> Report {
         var report = Report()
         var readSize = 0

@@ -10,7 +10,8 @@ public struct SampleFilter: Sendable {
 
     /// - Parameters:
     ///   - dropped: Returns the time ranges in which a series loses its samples; called once per series and merge.
-    ///   - onDrop: Called for each series that may lose samples, with all of its samples.
+    ///   - onDrop: Called for each series that may lose samples, with all of its samples. If a merge splits a series
+    ///     over several blocks, both closures are called for each part instead.
     public init(
         _ dropped: @escaping @Sendable (Labels, Fingerprint) -> [TimeRange],
         onDrop: @escaping @Sendable (Labels, SampleColumns) -> Void = { _, _ in }

@@ -64,7 +64,7 @@ extension SQLStore {
         }
     }
 
-    /// The holders of the unexpired process leases whose names begin with `prefix`.
+    /// The holders of the unexpired leases of ``KnownProcess/leaseTenant`` whose names begin with `prefix`.
     package func leaseHolders(_ prefix: String) async throws -> [String] {
         try await read(.tenant(KnownProcess.leaseTenant)) { try Self.holders(prefix, $0) }
     }

@@ -73,7 +73,10 @@ extension SQLStatement {
     }
 }
 
-/// A counter that never goes back, even if the rows that use its numbers are deleted.
+/// A counter that never goes back.
+///
+/// In SQLite, the versions of overrides and of rule groups rely on their rows never being deleted. The other counters
+/// keep their values even if the rows that use their numbers are deleted.
 package enum SQLCounter: String, CaseIterable, Sendable {
     case leaseEpochs = "lease_epochs"
     case electionVersions = "ha_election_versions"

@@ -64,7 +64,7 @@ package final class StoreMemory: Sendable {
 }
 
 extension SQLStore {
-    /// All tables that have rows of tenants.
+    /// All tables that have a `tenant_id` column.
     static var tenantTables: [String] {
         [
             "blocks", "block_pages", "deletions", "ha_elections", "leases", "retention_policies",

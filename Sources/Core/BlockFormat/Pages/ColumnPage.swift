@@ -1,6 +1,6 @@
 internal import ChunkCoding
 
-/// An open page of timestamp or value columns.
+/// An open page of columns, which hold timestamps, values, start timestamps, histogram chunks or summary values.
 struct ColumnPage: Sendable {
     private let bytes: [UInt8]
     private let page: BlockPage

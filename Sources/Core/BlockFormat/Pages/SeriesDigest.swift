@@ -1,7 +1,7 @@
 internal import CHashing
 public import MetricsModel
 
-/// A digest of one series' samples in a block, in 36 bytes.
+/// A digest of one series' samples in a block.
 ///
 /// If two replicas have equal digests for a series, they have the same samples of that series.
 public struct SeriesDigest: Sendable, Hashable {

@@ -24,7 +24,7 @@ enum SummaryLayout {
         case absent = 0
         /// Values never decrease across a run of omitted samples, including the kept samples at its ends.
         ///
-        /// No value is NaN or -0.
+        /// Apart from staleness markers, no value is NaN or -0.
         case rising = 1
         /// The values are arbitrary, so the resets, minima and maxima of the omitted samples are stored.
         case any = 2

@@ -145,7 +145,7 @@ struct BlockLayoutPass {
         var body = directory
         body.reserveCapacity(directory.count + storedSize)
         // Reset `self`, so that `sections` holds the only reference to the pages. The loop can then free each section
-        // as soon as it is copied, and the block is never in memory twice.
+        // as soon as it is copied, so only one section at a time is in memory twice.
         self = BlockLayoutPass(symbols: LabelSymbols(names: []), version: version)
         for index in sections.indices {
             body.append(contentsOf: sections[index].pages.stored)

@@ -5,8 +5,9 @@ internal import MetricsModel
 ///
 /// An ingester can store a lost flushed block again, but it has no copy of an imported block.
 extension SQLStore {
-    /// Records the time at which this transaction stores an imported block; each call records a later time than the
-    /// previous call.
+    /// Records the time at which this transaction stores an imported block.
+    ///
+    /// Within one database term (see ``StoreHistory``), each call records a later time than the previous call.
     func noteImport(_ connection: Connection) throws {
         let now = try connection.query("select \(.nowMilliseconds)") { try $0.integer(0) }[0]
         try connection.execute(

@@ -155,7 +155,7 @@ extension SQLStore {
         }
     }
 
-    /// The row scope for changing a rule group.
+    /// The row scope for changing the state of a rule group.
     ///
     /// If there is a lease, the scope covers all tenants, because the lease's row may belong to another tenant.
     private static func scope(of group: RuleGroupKey, _ lease: Lease?) -> RowScope {

@@ -68,7 +68,8 @@ package struct RecoveryReport: Sendable, Equatable {
     package var failedCount = 0
     /// The number of failed objects that the database has refused to add to the catalog; these objects may be intact.
     package var refusedCount = 0
-    /// The database's right to the bucket afterwards; nil if the bucket is only read or the claim failed.
+    /// The database's right to the bucket afterwards; nil after a dry run, or if the bucket is only read or the claim
+    /// failed.
     package var right: BucketRight?
 
     mutating func add(_ block: BlockRecord) {
