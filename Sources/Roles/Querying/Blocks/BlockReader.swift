@@ -43,8 +43,8 @@ struct BlockReader: Sendable {
     /// The matching series of each block, oldest block first, ready to be decoded.
     ///
     /// - Parameters:
-    ///   - use: How the query can use summaries. If the query can use the summaries of any block, no samples are loaded
-    ///     yet; see ``FetchedSeries/summarizing(_:from:memory:check:)``.
+    ///   - use: How the query can use summaries. If the query can use the summaries of at least one block, no samples
+    ///     are loaded yet; see ``FetchedSeries/summarizing(_:from:memory:check:)``.
     ///   - memory: Accounts for the bytes of open pages.
     ///   - probe: Receives the size of the selection before samples are read.
     func select(

@@ -28,8 +28,10 @@ extension Fetcher {
     struct Asked<Answer> {
         var answer: Answer
         var isWhole: Bool
-        /// The names of the ingesters that were asked, which ``CatalogCache`` needs; nil if any of them did not answer
-        /// or has flushed recently.
+        /// The names of the ingesters that were asked, which ``CatalogCache`` needs.
+        ///
+        /// It is nil if any of them did not answer or has flushed recently. It is also nil if the answer came from a
+        /// call that does not report flushes.
         var unflushed: [String]?
 
         func map<Other>(_ change: (Answer) throws -> Other) rethrows -> Asked<Other> {

@@ -105,7 +105,9 @@ struct JoinedResult {
         }
     }
 
-    /// Returns the index of the series with these labels, and first appends the series if it is new.
+    /// Returns the index of the series with these labels.
+    ///
+    /// For new labels, the index is `series.count`, and the caller must append the series.
     private mutating func place(of labels: Labels) -> Int {
         var indexByLabels =
             indexByLabels.take()

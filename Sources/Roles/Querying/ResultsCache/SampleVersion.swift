@@ -12,7 +12,8 @@ struct SampleVersion {
         let blocks: [BlockID]
         /// The latest change in each ingester; see ``SampleChange/number``.
         let changes: [UInt64]
-        /// The number of the tenant's newest deletion; 0 if there is none.
+        /// The highest number among the deletions that the store returned for the query's time range; 0 if it returned
+        /// none.
         let deletion: Int64
     }
 

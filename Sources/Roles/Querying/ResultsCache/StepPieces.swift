@@ -17,13 +17,13 @@ struct StepPieces: Sendable, Equatable {
     private static let minute: Int64 = 60_000
     static let day = 1440 * minute
     static let usualReach = 120 * minute
-    /// The maximum number of pieces, because each has a fixed cost.
+    /// The maximum length of a query's range, counted in pieces, because each piece has a fixed cost.
     private static let maximumCount: Int64 = 400
     /// The length in milliseconds of the shortest query range that is cached.
     ///
     /// For a shorter range, a lookup takes about as long as the evaluation.
     private static let shortestKept = 60 * minute
-    /// The maximum number of pieces per query if the pieces are shorter than a day.
+    /// The maximum length of a query's range, counted in pieces, if the pieces are shorter than a day.
     ///
     /// With more pieces, a repeated query would have fewer steps to compute, but more cached results to join. With this
     /// limit, a query over 6, 12 or 24 hours has 24 pieces.

@@ -60,7 +60,8 @@ package final class QuerierPeers: Sendable {
     /// The queriers that work together on a query of the tenant; the nil element stands for this querier.
     ///
     /// Every querier sorts this list by name. A given day or shard therefore goes to the same querier each time, and
-    /// benefits from that querier's caches.
+    /// benefits from that querier's caches. With more than ``maximumCount`` queriers, the list also depends on which
+    /// querier has received the query.
     func team(for tenant: TenantID) -> [Peer?] {
         let now = elapsed()
         let (name, peers) = state.withLock { state in

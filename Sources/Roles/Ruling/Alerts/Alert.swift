@@ -29,8 +29,9 @@ package struct Alert: Sendable, Equatable, Codable {
     var receipts: [WebhookReceipt]?
     /// Whether the alert gets a label with the name of its tenant.
     ///
-    /// This is true if several tenants had rules when the alert began to fire. The value stays fixed until the alert
-    /// ends.
+    /// This is true if, when the alert began to fire, several tenants had rules or had stored rules earlier. The value
+    /// stays fixed until the alert ends. It is ignored if ``RulingSettings/tenantLabel`` is set, because every alert
+    /// then gets that label.
     var hasTenantLabel: Bool?
 
     /// The annotation that says why an alert keeps firing although it is not in its rule's result.

@@ -48,7 +48,8 @@ extension RuleEvaluation {
             state.gapSearchStart = gapSearchStart
             return missing
         }
-        // The wait begins one interval after `gapSearchStart` at the earliest, with the next evaluation.
+        // Stop waiting after `maximumRecordingGap`. Allow one more interval, because the wait cannot begin before the
+        // first evaluation after `gapSearchStart`.
         guard let mayLackRecording = options.mayLackRecording,
             gapSearchStart > sampleTime - interval - Self.maximumRecordingGap
         else { return nil }

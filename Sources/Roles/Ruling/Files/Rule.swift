@@ -70,9 +70,10 @@ package struct Rule: Sendable {
 package struct RuleGroup: Sendable {
     /// Unique within its namespace.
     package var name: String
-    /// The evaluation interval in milliseconds; nil for the default of the tenant.
+    /// The evaluation interval in milliseconds; nil for ``RulingSettings/evaluationInterval``.
     package var interval: Int64?
-    /// How much older than the evaluation time the queried data is, in milliseconds; nil for the default of the tenant.
+    /// How much older than the evaluation time the queried data is, in milliseconds; nil for
+    /// ``RulingSettings/queryOffset``.
     package var queryOffset: Int64?
     /// The maximum number of series of a recording rule, or of alerts of an alerting rule; 0 for no limit.
     package var limit: Int

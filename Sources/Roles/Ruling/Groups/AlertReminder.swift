@@ -7,7 +7,7 @@ internal import MetricsModel
 struct AlertReminder: Sendable {
     /// How many milliseconds an evaluation may be late before the reminder resends the group's alerts.
     private static let tolerance: Int64 = 5000
-    /// How long the reminder holds back alerts that have already expired in Alertmanager, in milliseconds.
+    /// How long the reminder holds back alerts that may already have expired in Alertmanager, in milliseconds.
     ///
     /// The delay lets the group's evaluations catch up first.
     private static let catchUpTime = BacklogWait.patience + 30_000

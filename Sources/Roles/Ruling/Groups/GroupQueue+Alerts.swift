@@ -25,9 +25,10 @@ extension GroupQueue {
         return reminders.sorted { $0.group < $1.group }
     }
 
-    /// Resolves the alerts of rules that were removed from their groups more than four times `resendDelay` ago.
+    /// Resolves the alerts of removed rules whose last evaluation was more than four times `resendDelay` ago.
     ///
-    /// After that same time, Alertmanager lets an alert expire if it is not sent again.
+    /// That is also the time after which Alertmanager lets an alert expire if it is not sent again, unless the group's
+    /// interval is longer than `resendDelay`.
     mutating func takeEndsOfDeparted(
         at now: Int64,
         if isHeld: (HeldPartition) -> Bool

@@ -35,7 +35,10 @@ package struct RuleState: Sendable, Equatable, Codable {
     var missingSeries: MissingSeries?
     /// Whether the last evaluation failed to produce a result, so that nothing is known about the alerts.
     var isQueryFailed = false
-    /// The series that the last successful evaluation wrote; each gets a staleness marker when it leaves the result.
+    /// The series that the rule has written and not yet marked stale; each gets a staleness marker when it leaves the
+    /// result.
+    ///
+    /// After a failed write, this includes the series that may have been stored despite the error.
     var written: [Labels] = []
     /// The first evaluation time that a recording rule has skipped and has to catch up on; nil if it has skipped none.
     var waitingSince: Int64?

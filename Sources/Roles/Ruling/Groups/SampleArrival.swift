@@ -6,7 +6,7 @@ struct SampleArrival: Sendable, Equatable, Codable {
     ///
     /// It is saved in the store, because ingesters forget it when they restart.
     var newest: Int64
-    /// How far ``newest`` was behind the evaluation time at the last evaluation, in milliseconds.
+    /// How far ``newest`` was behind the time of the last evaluation that was not a catch-up, in milliseconds.
     var lag = Int64.max
     /// The usual lag of the senders' newest sample, in milliseconds; nil until ``LagHistory`` has learned it.
     var usualLag: Int64?
@@ -26,7 +26,7 @@ extension GroupState {
         if let saved = arrival?.newest, saved > latest { arrival = nil }
         guard let time else { return }
         guard time <= latest else {
-            // The senders may be sending, so an older timestamp must not make them look silent.
+            // Drop the saved timestamp too. It would no longer advance, so senders that are active would look silent.
             arrival = nil
             return
         }
