@@ -1,6 +1,6 @@
 /// The state of an ingester on the ring, which decides which requests it gets.
 public enum MemberState: String, Sendable, CaseIterable, Codable {
-    /// Registered, but has no tokens yet.
+    /// The member has registered, but gets no requests yet; it has tokens only if it has restarted.
     case pending = "PENDING"
     /// The member has tokens and replays its log; accepts writes only.
     case joining = "JOINING"

@@ -12,8 +12,7 @@ public struct DistributorSettings: Sendable, Equatable {
     ///
     /// A request counts until its last replica has answered.
     ///
-    /// A request that is larger than the limit is accepted if no other request is in flight. It is still refused if
-    /// assembling or relabelling its labels needs additional memory.
+    /// A request that is larger than the limit is accepted if no other request is in flight.
     ///
     /// Tenants that use less than their share may exceed the limit by a quarter; the same holds for
     /// ``maximumInFlightRequests``.

@@ -16,14 +16,16 @@ public struct PushOutcome: Sendable, Equatable {
     public internal(set) var dropped = IntendedDrops()
     /// Samples and native histograms that were refused permanently, by reason.
     public internal(set) var refused: [DiscardReason: Int] = [:]
-    /// Exemplars that were refused or that the tenant does not keep, by reason; the samples of their series are stored.
+    /// Exemplars that were refused or that the tenant does not keep, by reason.
+    ///
+    /// Refusing an exemplar does not affect the samples of its series.
     public internal(set) var exemplarsRefused: [DiscardReason: Int] = [:]
     /// Metadata entries that were refused, by reason; everything else is stored.
     public internal(set) var metadataRefused: [DiscardReason: Int] = [:]
-    /// A message that describes the first refusal and its series, and counts the refusals by reason; nil if nothing was
-    /// refused.
+    /// A message that describes the first refused sample and its series, and counts the refused samples by reason.
     ///
-    /// It is shorter than 1024 bytes.
+    /// It is nil if no sample was refused, or if only the tenant's own relabelling rules dropped samples. It is shorter
+    /// than 1024 bytes.
     public internal(set) var message: String?
     /// A message like ``message`` for refused exemplars, or else for refused metadata; nil if neither was refused.
     public internal(set) var note: String?
@@ -84,7 +86,8 @@ public enum PushError: Error, Equatable, CustomStringConvertible {
     case tooManyHAClusters(cluster: String, limit: Int)
     /// The value of the cluster or replica label cannot be stored as a name.
     case invalidHALabel(name: String, problem: String)
-    /// The store does not answer, so that no HA replica can be elected; a later try may succeed.
+    /// No HA replica can be elected, because the store does not answer or other elections keep interrupting; a later
+    /// try may succeed.
     case electionFailed(cause: String, retryAfterSeconds: Int)
 
     /// A message of less than 1024 bytes.

@@ -71,7 +71,7 @@ package final class RemoteIngesterClient: IngesterClient {
     /// Whether a write may succeed.
     ///
     /// It is false in three cases:
-    /// - A connection has failed, and no new one has been established yet.
+    /// - The push stream is down. During the first attempt to reopen a lost stream, writes wait and the value is true.
     /// - The ingester is leaving.
     /// - This client has been stopped.
     package var isReachable: Bool {

@@ -5,7 +5,7 @@ internal import MetricsModel
 ///
 /// The columns are written as they are in memory, so encoding and decoding only copy bytes. Columns that are not needed
 /// are omitted: `sampleEnds` if every row has one sample, and `keyEnds` if no row has a key. Timestamps are differences
-/// to the smallest one, in 0, 2, 4 or 8 bytes. A series with one sample takes 24 to 26 bytes.
+/// to the smallest one, in 0, 2, 4 or 8 bytes. A series with one sample and no key takes 24 bytes plus its timestamp.
 struct PushMessage: WireMessage {
     static let kind: UInt8 = 1
 

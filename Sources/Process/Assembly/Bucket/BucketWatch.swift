@@ -9,8 +9,8 @@ internal import Telemetry
 
 /// Reports in metrics whether this process can read blocks in the bucket, and whether block moves and sweeps keep up.
 ///
-/// These metrics are absent if the store has never used a bucket. Problems with the bucket do not affect the readiness
-/// of the process.
+/// These metrics are absent if no bucket is configured and the store has never used one. Problems with the bucket do
+/// not affect the readiness of the process.
 struct BucketWatch: Service {
     let store: any RoleStore
     let bucket: (any ObjectStore)?

@@ -38,8 +38,8 @@ extension RoleBuilder {
                     objects: bucket,
                     in: environment
                 ),
-                // A single-process server sweeps the bucket at startup, because its SQLite file may have been replaced
-                // by a backup.
+                // A server that uses SQLite sweeps the bucket at startup, because its database file may have been
+                // replaced by a backup.
                 sweepsAtStart: follower == nil,
                 term: StoreTerm(of: store),
                 interval: compaction.interval,

@@ -14,7 +14,9 @@ struct RefusalTally: Sendable {
     /// The first refusal, with its series and reason; nil if there is none.
     private(set) var first: String?
     private(set) var counts: [DiscardReason: Int] = [:]
-    /// Some of the refused series, with at least one for each reason; a series appears at most once per reason.
+    /// Some of the refused series; a series appears at most once per reason.
+    ///
+    /// Each reason has at least one example, unless ``add(silently:count:)`` counted its first refusal.
     private(set) var examples: [Example] = []
     /// The number of refusals whose description was built.
     private var describedCount = 0

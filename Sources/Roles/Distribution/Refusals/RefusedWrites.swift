@@ -7,8 +7,8 @@ public struct RefusedWrites: Sendable, Equatable {
     /// The reason, as in the labels `reason` and `outcome` of metrics.
     public internal(set) var reason: String
     public internal(set) var requests = 0
-    /// The number of samples and native histograms in the refused requests; a request that was not decoded adds
-    /// nothing.
+    /// The number of samples and native histograms that were refused for this reason; a request that was not decoded
+    /// adds nothing.
     public internal(set) var samples = 0
     /// The error message of the first refused request in this report.
     public internal(set) var error = ""

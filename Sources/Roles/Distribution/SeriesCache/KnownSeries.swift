@@ -10,8 +10,8 @@ internal import Synchronization
 /// which a set bit means that the labels were sent to an ingester with that slot. If two ingesters share a slot, one of
 /// them has to ask for labels more often.
 ///
-/// The size is limited, see ``StripedSeriesCache``. A request takes a lock once to look up its series and once to
-/// record them.
+/// The size is limited, see ``StripedSeriesCache``. A request takes a lock once to look up its series. It takes the
+/// lock again for each ingester that it has sent labels to, and for each series whose labels were not canonical.
 final class KnownSeries: Sendable {
     /// Number of slots for ingesters.
     static let slotCount = 63
