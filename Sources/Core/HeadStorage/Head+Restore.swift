@@ -2,7 +2,8 @@ internal import ChunkCoding
 internal import Glibc
 public import MetricsModel
 
-/// Restores a new head from the bytes that ``copyOutline()`` and ``copySeries(_:definedIn:)`` have written.
+/// Restores a new head from the bytes that ``copyOutline()``, ``copyLabels(_:after:)`` and
+/// ``copySeries(_:definedIn:after:)`` have written.
 ///
 /// After an error the head is incomplete. Chunks are not decoded to validate them, because the caller has verified the
 /// checksum of the copy.
@@ -44,7 +45,7 @@ extension Head {
         guard reader.remaining == 0 else { throw .invalidField("end", offset: reader.offset) }
     }
 
-    /// Adds the series that ``copySeries(_:definedIn:)`` has copied; their labels must already be restored.
+    /// Adds the series that ``copySeries(_:definedIn:after:)`` has copied; their labels must already be restored.
     ///
     /// Series are copied later than the outline (the head's windows and pending cuts), so they may have samples in
     /// windows that the outline lacks. These windows are added, because reads and cuts ignore any window that the head

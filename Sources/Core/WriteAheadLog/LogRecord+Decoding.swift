@@ -3,8 +3,9 @@ internal import MetricsModel
 extension LogRecord {
     /// Decodes one record from untrusted bytes in the format that ``LogRecordEncoder`` writes.
     ///
-    /// Decoding allocates at most forty times the input size, because each input byte can encode two samples, which
-    /// take 20 bytes each in memory.
+    /// The decoded plain floats take at most forty times the input size, because each input byte can encode two
+    /// samples, which take 20 bytes each in memory. Each series key is stored as its difference from the previous key,
+    /// so the keys can together expand by up to `RecordLayout.maximumSharedSize` bytes.
     public init(decoding bytes: UnsafeRawBufferPointer) throws(LogRecordError) {
         var scanner = RecordScanner(bytes)
         let head = try scanner.byte()

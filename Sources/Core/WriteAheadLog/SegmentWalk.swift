@@ -3,7 +3,8 @@
 /// The walk reads the segment through a window of bytes. The window must be able to hold the largest record, but need
 /// not hold the whole segment.
 ///
-/// Each byte belongs either to a record that is exactly as it was written, or to a reported damaged part.
+/// Each byte between the header and any trailing zeros either belongs to a record that is exactly as it was written, or
+/// is reported as part of a damaged range or of a torn tail.
 public struct SegmentWalk: Sendable {
     /// The result of ``next(in:at:)``.
     ///

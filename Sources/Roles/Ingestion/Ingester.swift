@@ -9,8 +9,9 @@ internal import WriteAheadLog
 
 /// Holds the recent samples of the series that the ring assigns to this ingester.
 ///
-/// A write is added to the tenant's head and to the log under one lock, and is acknowledged after the fsync that covers
-/// it. Windows that are over are stored as blocks, and then removed from memory and log.
+/// A write is added to the tenant's head and to the log under one lock, and is acknowledged once the log reports it as
+/// durable. The log's sync mode decides whether that includes an fsync. Windows that are over are stored as blocks, and
+/// then removed from memory and log.
 public final class Ingester: IngesterClient {
     let settings: IngestionSettings
     let limits: LimitsTable
@@ -42,7 +43,7 @@ public final class Ingester: IngesterClient {
     let repeated = Mutex(RepeatedSamples())
 
     /// - Parameters:
-    ///   - limits: The limits of all tenants, which are read once for each batch.
+    ///   - limits: The limits of all tenants, which are read again for each batch.
     ///   - flushShare: Returns the series that this ingester stores first, or nil if there is only one copy of each
     ///     series. It is called for each flush of a tenant.
     public init(

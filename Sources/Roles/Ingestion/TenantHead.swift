@@ -50,7 +50,7 @@ final class TenantHead: Sendable {
         var unconfirmedBlocks: Set<BlockID> = []
         /// The pending cuts that were restored from an earlier run, for which ``unconfirmedBlocks`` is not known.
         var replayedCuts: Set<UInt64> = []
-        /// Whether the head was removed from the table and accepts nothing any more.
+        /// Whether the head accepts nothing any more, because it was removed from its table or the table was closed.
         var isForgotten = false
         /// Whether series are being removed in slices; a checkpoint waits until the removal has ended, because each
         /// slice would interrupt the checkpoint.
@@ -141,6 +141,6 @@ final class TenantHead: Sendable {
 
     /// Makes the head refuse all further writes.
     ///
-    /// A write that still holds a reference to this head gets a new head from the table.
+    /// A write that still holds a reference to this head then asks the ``ReplayGate`` which heads to use.
     func forget() { state.withLock { $0.isForgotten = true } }
 }

@@ -21,7 +21,7 @@ package final class FileLog: SampleLog {
         ///
         /// Until then records survive the end of the process, but not a power failure.
         case interval(Duration)
-        /// Records are synced when the operating system decides to, when a segment is full, and when the log is closed.
+        /// Records are synced when the operating system decides to, when a segment ends, and when the log is closed.
         case off
     }
 
@@ -47,7 +47,8 @@ package final class FileLog: SampleLog {
     ///
     /// - Parameters:
     ///   - directory: The path of the directory, which is created if it does not exist.
-    ///   - segmentSize: The size in bytes of a segment. A larger record gets a segment of its own.
+    ///   - segmentSize: The usual size in bytes of a full segment. A segment with many series definitions may grow
+    ///     larger, and a record that does not fit begins a new segment.
     ///   - queueSize: The number of bytes waiting to be written at which ``hasRoom`` becomes false.
     /// - Throws: ``FileLogError``.
     package convenience init(

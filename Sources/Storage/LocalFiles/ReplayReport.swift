@@ -5,7 +5,7 @@ package import WriteAheadLog
 package struct ReplayReport: Sendable, Equatable {
     package var segmentCount = 0
     package var recordCount = 0
-    /// The total size in bytes of all segment files.
+    /// The total size in bytes of the segment files, each counted from the position at which reading began.
     package var byteCount = 0
     /// The parts of the log that were skipped because they are damaged.
     package var damaged: [LogDamage] = []

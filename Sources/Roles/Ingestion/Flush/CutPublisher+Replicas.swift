@@ -9,7 +9,7 @@ extension CutPublisher {
     /// They are found by comparing digests; a block has a digest of each of its series. The result is empty if other
     /// ingesters have stored so many blocks that reading their digests would cost more than storing the series again.
     ///
-    /// - Throws: `StoreError`. Blocks whose digests cannot be read are ignored.
+    /// - Throws: `StoreError`. Blocks whose digests cannot be decoded are ignored.
     func storedSeries(
         _ cut: UInt64,
         window: Int64,
@@ -77,7 +77,7 @@ extension CutPublisher {
         }
     }
 
-    /// The digests of a stored block; empty if they cannot be read.
+    /// The digests of a stored block; empty if they cannot be decoded.
     private func digests(of block: BlockRecord) async throws -> [SeriesDigest] {
         let header = try await store.read(block, ranges: [block.directory])
         guard let directory = try? BlockDirectory(decoding: header.first ?? []) else { return [] }

@@ -64,7 +64,8 @@ final class CutPublisher: Sendable {
         _ part: Part,
         report: inout FlushReport
     ) async throws {
-        // Newest window first, as ``Head/readCutSeries(_:window:slice:)`` requires.
+        // Begin with the newest window, because ``Head/readCutSeries(_:window:at:count:size:)`` is fastest in that
+        // order.
         for window in tenant.state.withLock({ $0.head.cutWindows(cut) }).reversed() {
             let isStored: @Sendable (Fingerprint) -> Bool
             switch part {

@@ -73,7 +73,7 @@ struct HeadRead: Sendable {
 
     /// Replaces a costly matcher by a cheap one that accepts exactly the matching values that the head has now.
     ///
-    /// Series that are created later are not part of the read.
+    /// The new matcher rejects label values that are added to the head later.
     private func restricted(_ matcher: LabelMatcher) async throws -> LabelMatcher {
         func begin() -> ValueScan {
             state.withReadLock { $0.head.scanValues(of: matcher.name, among: request.matchers) }

@@ -26,7 +26,7 @@ extension Ingester {
     ///
     /// - Parameters:
     ///   - first: The number of the first log segment that this run writes.
-    ///   - read: Reads the given range of segments, and passes their records to ``replay(_:segment:)``.
+    ///   - read: Reads the given range of segments, and passes their records to ``replay(_:at:)``.
     package func replayLog(
         before first: UInt64,
         _ read: (Range<UInt64>) async throws -> Void
