@@ -6,8 +6,8 @@ package enum Suggestion {
     /// The candidate that is closest to `name`; nil if none is close.
     ///
     /// A candidate is close if its edit distance from `name` is at most 2, or at most a quarter of the length of
-    /// `name`. If no candidate is close, but `name` is a suffix of exactly one candidate, that candidate is returned.
-    /// This finds a key that was written without its section.
+    /// `name`. If no candidate is close, the result is the only candidate that ends with `name`, which finds a key that
+    /// was written without its section. This suffix test ignores leading hyphens, and needs at least four characters.
     package static func closest(to name: String, among candidates: [String]) -> String? {
         guard name.utf8.count <= maximumSize else { return nil }
         let limit = max(2, name.count / 4)

@@ -38,7 +38,7 @@ package final class LimitsInForce: Sendable {
     ///
     /// Nothing may be deleted while the retention is uncertain.
     private struct Certainty {
-        /// Whether the limits in the store have been read.
+        /// Whether the stored limits have been read, from the store itself or from a local copy.
         var isStoreRead = false
         var refused: Set<TenantID> = []
         var isFileValid = true
@@ -52,7 +52,7 @@ package final class LimitsInForce: Sendable {
         hash.record(Self.hash(of: overrides))
     }
 
-    /// Whether the limits in the store have ever been read.
+    /// Whether the stored limits have ever been read, from the store itself or from the local copy of an earlier run.
     package var isStoreRead: Bool { certainty.withLock { $0.isStoreRead } }
 
     package var overrides: TenantOverrides { current.withLock { $0 } }

@@ -3,8 +3,8 @@ internal import Glibc
 
 /// The machine's clocks and random number generator.
 ///
-/// No other type reads the wall clock. Code that makes decisions based on time gets a `ProcessClock`; code that only
-/// reads the time gets ``now()``.
+/// Only tracing and the deadlines of ``Semaphore`` read the wall clock without this type. Code that makes decisions
+/// based on time gets a `ProcessClock`; code that only reads the time gets ``now()``.
 package struct SystemClock: ProcessClock {
     private static let origin = ContinuousClock.now
 

@@ -116,7 +116,7 @@ enum IgnoredRestriction {
     }
 
     private static func isPreview(_ letters: String) -> Bool {
-        // A name merely contains the word if a JSON body is read as a form.
+        // Also look inside the name, because a JSON body that is read as a form becomes one long parameter name.
         letters.contains("dryrun") || previewNames.contains(letters)
             || Suggestion.closest(to: letters, among: ["dryrun"]) != nil
     }

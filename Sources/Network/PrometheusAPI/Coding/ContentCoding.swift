@@ -28,7 +28,7 @@ enum ContentCoding: String {
 
     /// Compresses at the fastest level, because each response is sent only once.
     ///
-    /// - Parameter check: Called after each ``partSize`` bytes; an error that it throws ends the work.
+    /// - Parameter check: Called before each part of ``partSize`` bytes; an error that it throws ends the work.
     func compress(_ bytes: ByteBuffer, check: () throws -> Void = {}) throws -> ByteBuffer {
         switch self {
         case .gzip: try GzipStream.compress(bytes, check: check)

@@ -34,8 +34,9 @@ final class RequestMemory: Sendable {
 
     /// Charges for the whole response body, after the query has released its own memory.
     ///
-    /// Because the body is already allocated, this charge may take the tenant over the memory limit by up to an eighth.
-    /// All tenants together may exceed the limit by a quarter, so another eighth is left for other tenants.
+    /// Because the body is already allocated, a tenant that exceeds its share is still granted this charge, as long as
+    /// the total of all tenants stays within an eighth above the memory limit. Tenants within their share may take the
+    /// total to a quarter above the limit, so another eighth is left for them.
     func keepText(_ size: Int) throws(MemoryShortage) {
         do { try text.cover(size) } catch {
             guard error.refusal != .crowded, error.needed - error.limit <= error.limit / 8 else {

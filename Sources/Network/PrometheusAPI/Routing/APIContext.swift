@@ -9,7 +9,7 @@ package struct APIContext: RequestContext {
     package var coreContext: CoreRequestContextStorage
     /// The client at the other end of the connection; nil without a connection, as in tests of routes.
     let client: ClientPresence?
-    /// The caller that presented the access token; nil without one.
+    /// The caller that an access token or a mesh identity names; nil if the request was not authenticated this way.
     ///
     /// ``CallerMiddleware`` sets this property and `requestedTenants`.
     var caller: Caller?

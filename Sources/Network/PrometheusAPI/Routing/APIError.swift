@@ -12,7 +12,7 @@ internal import Scheduling
 
 /// An error as clients see it: type, text and status.
 ///
-/// All other errors are translated here and nowhere else.
+/// All other errors are translated here, except on the routes for writes, which use ``WriteFailure``.
 struct APIError: Error {
     /// The error types of Prometheus' HTTP API.
     enum Kind: String, CaseIterable {

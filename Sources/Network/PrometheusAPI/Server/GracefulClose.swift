@@ -111,7 +111,7 @@ final class GracefulClose: ChannelDuplexHandler {
         }
         switch unwrapOutboundIn(data) {
         case .head(let head) where head.status.code < 200:
-            // Drop informational (1xx) responses, which HTTP/1.0 does not have.
+            // Send no informational (1xx) response to an HTTP/1.0 client, because that version does not have them.
             guard !isOldClient else {
                 promise?.succeed()
                 return

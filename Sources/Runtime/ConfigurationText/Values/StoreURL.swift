@@ -7,7 +7,7 @@ package enum StoreURL: Sendable, Hashable, CustomStringConvertible {
     /// `postgres://…`: a libpq URI, unchanged.
     case postgres(uri: String)
 
-    /// Reads a URL; nil if the scheme is neither `sqlite` nor `postgres`, or nothing follows it.
+    /// Reads a URL; nil if the scheme is not `sqlite`, `postgres` or `postgresql`, or if nothing follows it.
     package init?(_ text: String) {
         if text.hasPrefix("sqlite:") {
             let path = String(text.dropFirst("sqlite:".count))

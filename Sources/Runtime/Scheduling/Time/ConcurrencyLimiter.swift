@@ -6,7 +6,7 @@ internal import Synchronization
 /// Limits how many queries run at the same time.
 ///
 /// Each tenant has its own queue. The next query comes from the tenant that has recently used the least compute time. A
-/// tenant without a running query does not wait for other tenants' queries.
+/// tenant without a running query waits for other tenants' queries only if four times the soft limit are running.
 package final class ConcurrencyLimiter: Sendable {
     private struct Waiting {
         let id: Int

@@ -2,7 +2,8 @@ package import MetricsModel
 
 /// Decides whose work is next when tenants share a limit on the work that runs at the same time.
 ///
-/// The work of one tenant keeps its order. A tenant with no running work does not wait for other tenants.
+/// The work of one tenant keeps its order. A tenant with no running work waits for other tenants only at the hard
+/// limit.
 package struct TenantQueue<Work> {
     /// The limit on all running work, beyond which only tenants with nothing running may start more.
     private let softLimit: Int

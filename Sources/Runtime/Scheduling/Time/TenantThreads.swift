@@ -7,8 +7,8 @@ internal import Synchronization
 ///
 /// A task runs as a sequence of executor jobs, one from each suspension point to the next; the code calls such a job a
 /// `Part`. The next job comes from the tenant that has recently used the least compute time. A tenant with no running
-/// job gets a thread at once, even if all cores are busy. The operating system then divides the cores among the
-/// threads.
+/// job gets a thread at once, even if all cores are busy, as long as one of the ``spareCount`` extra threads is free.
+/// The operating system then divides the cores among the threads.
 package final class TenantThreads: Sendable {
     private struct Part {
         let job: UnownedJob

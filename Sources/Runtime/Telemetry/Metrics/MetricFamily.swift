@@ -34,7 +34,7 @@ package struct MetricFamily: Sendable, Equatable {
     package struct Series: Sendable, Equatable {
         /// The suffix of the metric name: `_bucket`, `_sum` or `_count` for a histogram, otherwise empty.
         package var suffix: String
-        /// The labels, sorted by name; no name occurs twice.
+        /// The labels, sorted by name, except that the `le` of a histogram bucket comes last; no name occurs twice.
         package var labels: [MetricLabel]
         package var value: Value
         /// The exemplar, which only a histogram bucket can have.

@@ -30,7 +30,7 @@ package final class TraceSpan: Sendable {
     ///
     /// The span begins a new trace, unless a traced request is waiting for the job.
     ///
-    /// - Parameter isRare: Whether the job is so rare that every run is traced.
+    /// - Parameter isRare: Whether the job is so rare that every run is sampled, unless the sampling ratio is 0.
     package static func job(_ name: String, of tenant: String, isRare: Bool) -> TraceSpan? {
         var context = ServiceContext.current ?? .topLevel
         context[TraceStart.self] = TraceStart(cause: .job(isRare: isRare), tenant: tenant)
