@@ -1,4 +1,4 @@
-/// How metrics of OpenTelemetry become series; the options and their defaults are those of Prometheus.
+/// How metrics of OpenTelemetry become series; most options and their defaults are those of Prometheus.
 package struct OTLPOptions: Sendable {
     package var translationStrategy = TranslationStrategy.underscoreEscapingWithSuffixes
     /// Attributes of a resource that become labels of all its series.

@@ -19,7 +19,9 @@ package struct ClusterLoad: Sendable, Equatable {
 
 /// The planned size of the processes, and how much of it the load may use.
 package struct ProcessSizes: Sendable, Equatable {
-    /// The maximum number of series per ingester; it bounds the restart time, which is 19 s per million series.
+    /// The maximum number of series per ingester.
+    ///
+    /// It bounds the restart time, which is 19 s per million series if the ingester has no checkpoint.
     package var seriesPerIngester = 4_000_000.0
     package var coresPerProcess = 4.0
     /// The target CPU utilization, from 0 to 1, while all processes are up.

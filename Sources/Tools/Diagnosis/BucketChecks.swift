@@ -11,7 +11,7 @@ enum BucketChecks {
 
     /// The maximum number of pages of the bucket's listing that are searched for objects unknown to the catalog.
     ///
-    /// A page has 1000 keys. Only a sweep lists the whole bucket.
+    /// A page has 1000 keys. Objects beyond these pages are left for a sweep to find.
     private static let listedPages = 20
 
     /// Returns the problems that the database shows, plus those found by probing the bucket if one is configured.

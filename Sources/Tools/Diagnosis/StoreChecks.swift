@@ -58,8 +58,8 @@ enum StoreChecks {
         }
     }
 
-    /// A problem is reported if the database has fewer free connections than this, because one more process would use
-    /// them all up.
+    /// A problem is reported if the database has fewer free connections than this, because one or two more processes
+    /// could use them all up.
     private static let fewConnections = 8
 
     static func problems(_ server: DatabaseServer) -> [Problem] {

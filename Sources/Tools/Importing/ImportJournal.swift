@@ -20,7 +20,7 @@ struct ImportJournal {
     private var entries: Set<Fingerprint> = []
     private var isWritable = true
 
-    /// The file size in bytes, about 400,000 entries, at which the journal is deleted and started afresh.
+    /// The file size in bytes, about 500,000 entries, at which the journal is deleted and started afresh.
     private static let maximumSize = 16 << 20
 
     init(_ settings: ImportSettings) {

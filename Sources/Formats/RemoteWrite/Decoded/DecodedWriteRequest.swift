@@ -16,7 +16,10 @@ public struct DecodedWriteRequest {
         public internal(set) var sampleEnd: UInt32
         /// Number of the row's native histograms.
         public internal(set) var histogramCount: UInt32
-        /// Whether the label bytes differ from those received.
+        /// Whether the label bytes were rewritten, joined from separate runs, or appended by a format other than remote
+        /// write.
+        ///
+        /// Assembling the labels from symbols does not set it, and neither does removing a label in place.
         public internal(set) var isNormalised: Bool
     }
 

@@ -18,7 +18,7 @@ extension Histogram {
         else { throw .invalidCustomBuckets }
     }
 
-    /// Checks a histogram that did not come from a decoder, and has therefore not been checked yet.
+    /// Checks a histogram that did not come from a ``HistogramMessage``, which does these checks itself.
     ///
     /// - Parameter isObserved: Whether the histogram counts real observations; false for the result of a rule, which
     ///   may have negative counts.

@@ -50,7 +50,7 @@ struct HistogramFields {
 
     /// Reads a message.
     ///
-    /// If a field appears twice, the last one counts; unknown fields are skipped.
+    /// If a field appears twice, the last one counts, except that lists are concatenated. Unknown fields are skipped.
     mutating func read(_ bytes: UnsafeRawBufferPointer) throws(WireError) {
         guard var reader = WireReader(bytes) else { return }
         while !reader.isAtEnd {

@@ -2,9 +2,10 @@ public import MetricsModel
 
 /// A `Histogram` message of a remote-write request, decoded and checked.
 ///
-/// The rules are those of Prometheus. The buckets of an integer histogram add up to its count; those of a float
-/// histogram may differ by rounding. No count is negative. Custom buckets have no zero bucket and no negative side. If
-/// the schema is above 8 or there are too many buckets, pairs of buckets are merged.
+/// The rules are those of Prometheus. The buckets of an integer histogram add up to its count, or to less if its sum is
+/// NaN. This is not checked for a float histogram, whose counts have rounding errors. No count is negative. Custom
+/// buckets have no zero bucket and no negative side. If the schema is above 8 or there are too many buckets, pairs of
+/// buckets are merged.
 public struct HistogramMessage: Sendable {
     /// Milliseconds since the Unix epoch.
     public let timestamp: Int64

@@ -20,7 +20,10 @@ extension TextCursor {
         return Int64(truncatingIfNeeded: isNegative ? 0 &- magnitude : magnitude)
     }
 
-    /// Reads seconds, with optional decimals or an exponent, and returns whole milliseconds; finer digits are cut off.
+    /// Reads seconds, with optional decimals or an exponent, and returns whole milliseconds.
+    ///
+    /// Finer digits are cut off. The result is rounded instead if the number has an exponent, or has no digit or more
+    /// than 15 digits before its decimal point.
     @inline(__always)
     mutating func takeSeconds() -> Int64? {
         var cursor = self

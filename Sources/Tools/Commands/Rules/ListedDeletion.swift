@@ -16,7 +16,7 @@ struct ListedDeletion: Decodable {
     static func pending(in list: [ListedDeletion]) throws -> DeletionRules {
         let deletions = list.filter { $0.phase == .ordered }.map { entry in
             SeriesDeletion(
-                // The rules do not depend on the tenant.
+                // `DeletionRules` ignores the tenant, so any tenant will do.
                 tenant: .anonymous,
                 number: entry.number,
                 selectors: entry.selectors,

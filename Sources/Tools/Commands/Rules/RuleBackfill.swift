@@ -267,7 +267,7 @@ extension RuleBackfill.Recording {
         }
     }
 
-    /// Returns the samples whose interval has no stored result, and counts the others.
+    /// Returns the samples that have no stored result less than one interval before them, and counts the others.
     private mutating func skip(
         _ stored: StoredResults,
         in series: [(Labels, [Sample])]

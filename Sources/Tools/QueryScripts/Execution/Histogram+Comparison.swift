@@ -35,7 +35,7 @@ extension SampleValue {
 }
 
 extension Double {
-    /// Whether the relative difference between two values is at most one millionth.
+    /// Whether two values differ by less than one millionth of the sum of their magnitudes.
     ///
     /// Two ordinary NaNs count as equal, but a staleness marker equals only another staleness marker.
     func isClose(to other: Double) -> Bool {
