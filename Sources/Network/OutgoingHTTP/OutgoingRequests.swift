@@ -5,7 +5,7 @@ internal import NIOCore
 internal import NIOHTTP1
 internal import NIOSSL
 
-/// The HTTP client setup that Engram uses to fetch the key sets for verifying tokens, and to send alerts.
+/// The HTTP client setup for fetching the key sets that verify tokens, sending alerts and spans, and searching Jaeger.
 ///
 /// Redirects are not followed, because they could lead to addresses that the operator has not configured.
 package struct OutgoingRequests: Sendable {

@@ -9,7 +9,8 @@ package struct ProxyVariables {
 
     package init(_ environment: [String: String]) { variables = environment }
 
-    /// The proxy for a server; nil for a direct connection, which is always used for servers on this machine.
+    /// The proxy for a server; nil for a direct connection, which is always used for `localhost` and loopback
+    /// addresses.
     ///
     /// - Parameter address: The IP address of the server if it is known; `no_proxy` may name it instead of the host.
     package func proxy(

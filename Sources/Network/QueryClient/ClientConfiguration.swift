@@ -4,7 +4,7 @@ internal import NIOSSL
 internal import OutgoingHTTP
 
 extension HTTPClient.Configuration {
-    /// The client configuration for a single request to an Engram server.
+    /// The client configuration for requests to one server, with a connect timeout of 5 seconds.
     ///
     /// - Parameter environment: The environment variables. As for curl, `SSL_CERT_FILE` names a PEM file with the
     ///   trusted certificate authorities; without it, the system's authorities are trusted.

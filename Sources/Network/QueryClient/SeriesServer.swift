@@ -128,7 +128,8 @@ package struct SeriesServer: Sendable {
         query.tenant = tenant
         query.token = token
         let answer = try await send(query.request, to: reading, with: clients.reading)
-        // 422 means that the query exceeded a server limit on data read, memory or response size.
+        // The server returns 422 if the query exceeds a limit on data read, memory or response size. Other errors of
+        // evaluation have the same status, so they are thrown as `TooLarge` too.
         if answer.status == 422 {
             throw TooLarge(description: "\(Self.failure(answer, of: reading))")
         }

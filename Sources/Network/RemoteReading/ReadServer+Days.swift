@@ -99,8 +99,8 @@ extension ReadServer {
 
     /// Whether the server has any series on or before the given day.
     ///
-    /// The check first asks for the range from 1970 to the end of that day. If the server refuses this range, the check
-    /// tries the last 28 days of it, then the last 6 days, and finally the given day alone.
+    /// The check first asks for the range from 1970 to the end of that day. If the request exceeds a limit of the
+    /// server, the check tries the last 28 days of the range, then the last 6 days, and finally the given day alone.
     private func hasSeries(through day: Int64) async throws -> Bool {
         let end = (day + 1) * Self.dayLength
         var starts = [0, day - 27, day - 5, day][...]

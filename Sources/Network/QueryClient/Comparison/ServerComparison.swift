@@ -25,7 +25,7 @@ package struct ServerComparison: Sendable {
         package var query: ComparedQuery
         /// Descriptions of the differences between the two responses; empty if they agree.
         package var differences: [String]
-        /// How long each server took to answer; nil if it did not.
+        /// How long each server took to respond; nil if it returned an error or did not respond.
         package var durations: (first: Duration?, second: Duration?)
         /// Whether the agreement says little, because both responses are errors or both have no series.
         package var isEmpty = false

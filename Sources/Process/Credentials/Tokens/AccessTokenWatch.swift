@@ -26,7 +26,7 @@ package final class AccessTokenWatch: Service {
         var revoked: [String] = []
         /// Whether the last read of the store still listed some of the tokens in `revoked`.
         var hasRevoked = false
-        /// The file that remembers revoked tokens across restarts; nil if the process keeps no files.
+        /// The file that remembers revoked tokens across restarts; nil until `remember(in:)` is called.
         var file: RevokedTokensFile?
     }
 
@@ -46,7 +46,7 @@ package final class AccessTokenWatch: Service {
     ///
     /// It is short, so that new tokens and revocations take effect quickly.
     private static let interval = Duration.seconds(1)
-    /// Every Nth poll reads all tokens even if the version of the token list has not changed, where N is this number.
+    /// The number of polls after which all tokens are read, even if the version of the token list has not changed.
     ///
     /// This is needed because a restored backup may have the same version number but different tokens.
     private static let pollsForAll = 30

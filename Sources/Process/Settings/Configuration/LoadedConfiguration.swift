@@ -14,7 +14,7 @@ package struct LoadedConfiguration: Sendable {
 
     package let executable: Executable
     package let settings: ServiceSettings
-    /// The sources of the values that are not defaults, by key.
+    /// The source of each value that was set, even if it equals the default, by key.
     package let sources: [String: ValueSource]
     package internal(set) var action: Action
     /// The per-tenant limits from the overrides file.
@@ -41,7 +41,10 @@ package struct LoadedConfiguration: Sendable {
         }
     }
 
-    /// The default value of each key; a default that depends on the machine is shown as empty.
+    /// The default value of each key.
+    ///
+    /// Memory budgets are not adjusted to `process.memory` here, and derived defaults such as `ring.instanceID` are not
+    /// filled in.
     package var defaults: ShownConfiguration {
         shown(ServiceSettings(defaultsFor: executable), from: [:])
     }

@@ -5,7 +5,7 @@ package struct ShownConfiguration: Sendable {
     struct Entry: Sendable {
         let key: ConfigurationKey
         let text: String
-        /// Where the value was set; nil if it is the default.
+        /// Where the value was set; nil if it was not set, so that the default applies.
         let source: ValueSource?
     }
 
@@ -14,7 +14,7 @@ package struct ShownConfiguration: Sendable {
 
     /// YAML that the same executable accepts as a file.
     ///
-    /// Each value that is not a default is followed by a comment that names its source.
+    /// Each value that was set is followed by a comment that names its source.
     package var yaml: String {
         var text = ""
         var section = ""

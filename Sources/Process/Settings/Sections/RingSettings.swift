@@ -2,9 +2,9 @@ internal import Assembly
 internal import ClusterMembership
 package import ConfigurationText
 
-/// The zone and address of an ingester; the settings of the whole ring are `MembershipSettings`.
+/// The zone and ring address of this process; the settings of the whole ring are `MembershipSettings`.
 package struct RingSettings: Sendable, Equatable {
-    /// The zone of the ingester; empty if it is in no zone.
+    /// The zone of the ingester or querier; empty if the process is in no zone.
     package var zone = ""
     /// The address at which other processes reach the ingester; always set in a loaded configuration.
     ///

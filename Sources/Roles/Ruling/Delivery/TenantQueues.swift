@@ -28,8 +28,9 @@ struct TenantQueues: Sendable {
         var retryAt: Int64
     }
 
-    /// The maximum number of concurrent requests; it equals the number of connections that the HTTP client keeps to a
-    /// server.
+    /// The maximum number of concurrent requests.
+    ///
+    /// It equals AsyncHTTPClient's default limit of HTTP/1 connections to one server, which the client for alerts uses.
     static let maximumRequests = 8
     /// The delays between retries for a tenant whose requests fail.
     private static let backoff = Backoff(first: .milliseconds(500), longest: .seconds(15))
