@@ -63,8 +63,8 @@ public struct EncodedChunk: Sendable, Hashable {
     ///
     /// After an error the arrays are unchanged.
     ///
-    /// It also decodes chunks of the kind ``Kind/stream``. For other kinds it throws; use
-    /// ``decode(maximumCount:into:)``.
+    /// This method also decodes chunks of the kind ``Kind/stream``. For other kinds it throws; use
+    /// ``decode(maximumCount:needed:into:)``.
     ///
     /// - Parameters:
     ///   - maximumCount: The maximum number of samples; a chunk with more is rejected before memory is allocated.

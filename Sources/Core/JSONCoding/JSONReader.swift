@@ -2,7 +2,7 @@ internal import MetricsModel
 
 /// Reads JSON as RFC 8259 defines it, and rejects ambiguous input that parsers may interpret differently.
 package struct JSONReader {
-    /// The bytes are not JSON, or nested too deeply.
+    /// The bytes are not JSON, are nested too deeply, repeat a member name, or hold a number too large for `Double`.
     package struct Failure: Error, Equatable, CustomStringConvertible {
         package let offset: Int
 
@@ -20,8 +20,8 @@ package struct JSONReader {
 
     /// Reads one value, which must span the whole input.
     ///
-    /// - Parameter isLenient: Whether to accept a UTF-8 byte order mark, UTF-16, trailing commas and duplicate member
-    ///   names. The first of the duplicate members is kept.
+    /// - Parameter isLenient: Whether to accept a UTF-8 byte order mark, UTF-16 without a byte order mark, trailing
+    ///   commas and duplicate member names. The first of the duplicate members is kept.
     package static func read(_ bytes: [UInt8], isLenient: Bool = false) throws(Failure) -> JSON {
         var reader = JSONReader(bytes: isLenient ? utf8(bytes) : bytes, isLenient: isLenient)
         if isLenient, bytes.starts(with: [0xEF, 0xBB, 0xBF]) { reader.offset = 3 }

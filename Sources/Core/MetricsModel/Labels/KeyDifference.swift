@@ -5,7 +5,7 @@
 package struct KeyDifference {
     /// The length in bytes of the common prefix of the two keys.
     package let prefix: Int
-    /// The length in bytes of the common suffix of the two keys.
+    /// The length in bytes of the common suffix of the two keys, without any bytes that belong to the common prefix.
     package let suffix: Int
 
     package init(_ key: UnsafeRawBufferPointer, after before: UnsafeRawBufferPointer) {

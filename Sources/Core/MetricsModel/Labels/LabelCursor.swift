@@ -20,7 +20,7 @@ public struct LabelCursor {
         start = position
     }
 
-    /// The next label; nil at the end, or if the bytes are not a label in canonical form.
+    /// The next label; nil at the end, or if that label is malformed.
     @inlinable
     public mutating func next() -> (
         name: UnsafeBufferPointer<UInt8>, value: UnsafeBufferPointer<UInt8>

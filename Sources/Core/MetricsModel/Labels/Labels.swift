@@ -4,7 +4,7 @@
 /// size 0x0A nameSize name 0x12 valueSize value`, with the sizes as varints. Prometheus sends labels in this form, so a
 /// series can be hashed, compared and stored without converting its labels.
 ///
-/// Creating a label set needs one allocation; reading it needs none.
+/// A label set is stored in one allocation, and reading its labels as bytes allocates nothing.
 public struct Labels: Sendable, Hashable {
     /// The canonical series key.
     public let key: [UInt8]

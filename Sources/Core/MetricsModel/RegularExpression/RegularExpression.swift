@@ -86,7 +86,7 @@ public final class RegularExpression: Sendable {
     }
 
     /// All texts that match, sorted by bytes and without duplicates, if the expression consists only of
-    /// alternative literals.
+    /// alternative literals that are case-sensitive.
     public var literals: [String]? { shortcut?.literals }
 
     /// Bytes that every matching text begins with; empty if there are none or they are not known.

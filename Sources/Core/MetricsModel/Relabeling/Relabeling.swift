@@ -25,7 +25,7 @@ public final class Relabeling: Sendable, Equatable {
         let isFixed: Bool
     }
 
-    /// The maximum size in bytes of a relabelled value; it exceeds every configurable limit on label values.
+    /// The maximum size in bytes of a relabelled value; the limit on label values cannot be configured higher.
     ///
     /// If a rule produces a longer value, relabelling stops, and the series is then refused because that value is too
     /// long.

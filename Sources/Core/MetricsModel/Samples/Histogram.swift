@@ -45,7 +45,7 @@ public struct Histogram: Sendable, Hashable {
     /// The non-negative bound of the zero bucket, which counts the observations in [−threshold, threshold].
     public var zeroThreshold: Double
     public var zeroCount: Double
-    /// The number of all observations, including NaN observations; it is not checked against the bucket counts.
+    /// The number of all observations, including NaN observations; it may differ from the total of the bucket counts.
     public var count: Double
     /// The sum of all observations.
     ///

@@ -9,7 +9,7 @@
 /// | Custom bounds | The number of bounds as a varint, then the bounds as floats |
 ///
 /// A float is stored as the varint of its byte-swapped bit pattern. The swap moves the trailing zero bytes of a small
-/// whole number to the high end, so that its varint takes at most three bytes.
+/// whole number to the high end, where a varint omits them. A count of up to 32 takes at most three bytes.
 ///
 /// The first bucket index is a signed varint. Each later index is stored as a varint of the number of indexes skipped
 /// since the previous one.

@@ -8,7 +8,7 @@ public struct SampleColumns: Sendable {
     public var values: [Double]
     /// For each float, its start timestamp: when counting began, in milliseconds; 0 if unknown.
     ///
-    /// Empty if all are unknown.
+    /// The array may be empty if all are unknown.
     public var startTimestamps: [Int64]
     public var histograms: HistogramColumns
 
@@ -53,7 +53,7 @@ public struct HistogramColumns: Sendable {
     public var values: [Histogram]
     /// For each histogram, its start timestamp: when counting began, in milliseconds; 0 if unknown.
     ///
-    /// Empty if all are unknown.
+    /// The array may be empty if all are unknown.
     public var startTimestamps: [Int64]
 
     public init(
