@@ -4,7 +4,7 @@ internal import MetricsModel
 struct Annotation: Hashable, Sendable {
     /// What an annotation reports.
     ///
-    /// The message of each kind is the same as in Prometheus.
+    /// The messages are the same as in Prometheus, except for the kinds that are specific to Engram.
     enum Kind: Hashable, Sendable {
         case invalidQuantile(ByteString)
         case invalidRatio(ByteString, capped: ByteString)

@@ -88,7 +88,7 @@ final class ListStream: ElementStream {
     /// The hash of each element's labels, ascending; empty if the elements are not sorted by these hashes.
     private let places: [UInt64]
 
-    /// - Parameter grid: If it has several steps, the elements are sorted by the hashes of their labels, so that their
+    /// - Parameter grid: If its `step` is not 0, the elements are sorted by the hashes of their labels, so that their
     ///   order at one step does not depend on which elements have values at other steps.
     init(_ columns: [SeriesColumn], _ grid: StepGrid) {
         guard grid.step > 0 else {

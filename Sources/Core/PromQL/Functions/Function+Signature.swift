@@ -27,6 +27,6 @@ extension Function {
     /// Whether it requires ``LanguageFeatures/experimentalFunctions``.
     public var isExperimental: Bool { definition.isExperimental }
 
-    /// Whether the result depends on the time of the step or of the query even if no argument does.
+    /// Whether the result may depend on the time of the step or of the query even if no argument does.
     package var changesWithTime: Bool { definition.changesWithTime }
 }

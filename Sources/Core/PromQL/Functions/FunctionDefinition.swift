@@ -6,7 +6,7 @@ struct FunctionDefinition: Sendable {
     let implementation: Implementation
     /// Whether it requires ``LanguageFeatures/experimentalFunctions``.
     private(set) var isExperimental = false
-    /// Whether the result depends on the time of the step or of the query even if no argument does.
+    /// Whether the result may depend on the time of the step or of the query even if no argument does.
     private(set) var changesWithTime = false
     /// Whether the function determines the order of elements in the result of an instant query.
     private(set) var ordersElements = false

@@ -89,7 +89,8 @@ struct HistogramSeries {
         return resetIndexes[lower..<upper]
     }
 
-    /// Whether any sample in the window has a start timestamp that is earlier than the time of the previous sample.
+    /// Whether any sample in the window has a start timestamp that has changed and is earlier than the time of the
+    /// previous sample.
     func overlaps(in window: Range<Int>) -> Bool {
         hasOverlaps && window.dropFirst().contains { isOverlap(at: $0) }
     }

@@ -1,6 +1,6 @@
 /// Why a text is not a valid PromQL query.
 public struct ParseError: Error, Hashable, Sendable, CustomStringConvertible {
-    /// The message, which is the same as in Prometheus.
+    /// The message, which is the same as in Prometheus if Prometheus has the same error.
     public let message: String
     /// The line of the error, from 1; 0 for an empty text.
     public let line: Int

@@ -48,7 +48,7 @@ public struct PlanNode: Sendable {
         public let start: Int64
         /// The time of the last step.
         public let end: Int64
-        /// The time between steps; 0 if there is only one step.
+        /// The time between steps; 0 if the node is step-invariant or is evaluated at the time of an instant query.
         public let step: Int64
         public let count: Int
 

@@ -9,7 +9,7 @@ struct PlanTreeBuilder {
     /// For each fetch, the number of selectors that read it.
     private let uses: [Int: Int]
 
-    /// The maximum length in bytes of a node's text; a longer text is truncated.
+    /// A node's text that is longer than this many bytes is truncated to at most this many characters.
     private static let maximumTextSize = 120
 
     init(_ plan: QueryPlan) {

@@ -6,7 +6,9 @@ struct StepGrid: Hashable {
     let start: Int64
     /// The end of the time range, at or after the last step.
     let end: Int64
-    /// The time between steps in milliseconds; 0 if there is only one step.
+    /// The time between steps in milliseconds; 0 for an instant query and for ``first``.
+    ///
+    /// The grid of a range query or subquery has a positive `step` even if ``count`` is 1.
     let step: Int64
     let count: Int
 

@@ -2,11 +2,11 @@
 public struct MatrixSelector: Sendable {
     /// The selector with `offset`, `@`, and the treatment of the window's edges.
     public var selector: VectorSelector
-    /// The length of the window in milliseconds, greater than 0.
+    /// The length of the window in milliseconds; 0 only if a duration expression gives less than a millisecond.
     ///
     /// Not valid while ``rangeExpression`` is set; durations must be resolved first.
     public var range: Int64
-    /// The range as an expression that depends on the time range of the query; nil once durations are resolved.
+    /// The range as an expression that may depend on the time range of the query; nil once durations are resolved.
     public var rangeExpression: DurationExpression?
     /// The range from the selector's first byte to the end of its last modifier.
     public var sourceRange: SourceRange

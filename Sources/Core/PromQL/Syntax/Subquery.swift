@@ -3,7 +3,7 @@
 /// Its results form a range vector.
 public struct Subquery: Sendable {
     public var expression: Expression
-    /// The length of the window in milliseconds, greater than 0.
+    /// The length of the window in milliseconds; 0 only if a duration expression gives less than a millisecond.
     ///
     /// Not valid while ``rangeExpression`` is set; durations must be resolved first.
     public var range: Int64

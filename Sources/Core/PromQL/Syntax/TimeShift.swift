@@ -4,7 +4,7 @@ public struct TimeShift: Sendable {
     ///
     /// Not valid while ``offsetExpression`` is set; durations must be resolved first.
     public var offset: Int64
-    /// The offset as an expression that depends on the time range of the query; nil once durations are resolved.
+    /// The offset as an expression that may depend on the time range of the query; nil once durations are resolved.
     public var offsetExpression: DurationExpression?
     /// The fixed time of `@`, to which the offset is applied.
     public var at: AtModifier?

@@ -9,9 +9,9 @@ public struct VectorMatching: Sendable {
     public var isOn: Bool
     /// The labels that are copied from the "one" side to the result by `group_left` or `group_right`.
     public var include: [String]
-    /// The value that replaces a missing element on the left.
+    /// The value that replaces a missing element on the left, or on the right with `group_right`.
     public var fillLeft: Double?
-    /// The value that replaces a missing element on the right.
+    /// The value that replaces a missing element on the right, or on the left with `group_right`.
     public var fillRight: Double?
 
     public init(

@@ -47,7 +47,7 @@ private struct ValueCounts {
     /// The group number of each occurrence of a value; `steps` holds the step of each occurrence.
     private var groups: [Int] = []
     private var steps: [Int32] = []
-    /// The key of the current element's group, without the label that holds the counted value.
+    /// The key of the current element's group, before the label that holds the counted value is set.
     private var base: [UInt8] = []
     private var key: [UInt8] = []
     /// The group number for each value that the current element has had so far, keyed by the value's bit pattern.

@@ -34,7 +34,8 @@ extension Evaluation {
     ///
     /// NaN ranks after all other values. If values are equal, the earlier element is chosen.
     ///
-    /// If the query has a single step, the result is sorted by value. Otherwise the elements keep their order.
+    /// The result lists the elements group by group, in the order in which they are first selected. If the query has a
+    /// single step, each group is therefore sorted by value.
     func extremes(
         _ columns: [SeriesColumn],
         _ groups: [AggregationGroups.Group],

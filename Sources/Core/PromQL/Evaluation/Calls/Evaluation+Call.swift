@@ -34,7 +34,9 @@ extension Evaluation {
             .map(ClampBounds.maximum)
     }
 
-    /// The value of the vector's element at each step; NaN unless there is exactly one.
+    /// The value of the vector's only float at each step; NaN unless there is exactly one float.
+    ///
+    /// Histograms are ignored.
     func onlyValue(_ call: Call, _ grid: StepGrid) throws(EvaluationError) -> [Double] {
         var counts = [Int32](repeating: 0, count: grid.count)
         var values = [Double](repeating: .nan, count: grid.count)

@@ -19,7 +19,7 @@ final class GrowthShape: Sendable {
 
     /// The timestamps for which the shape was computed, in milliseconds, ascending.
     let timestamps: [Int64]
-    /// One entry for each step, up to the last step whose window contains a sample.
+    /// One entry for each step, up to the last step whose window starts before the last sample.
     private let steps: [Step]
     /// For each window, the data to recompute the factor if extrapolation would take a counter below 0.
     private let extrapolations: [Extrapolation]

@@ -23,7 +23,8 @@ struct StartedGrowth {
         )
     }
 
-    /// Whether any sample in the window has a start timestamp that is earlier than the time of the previous sample.
+    /// Whether any sample in the window has a start timestamp that has changed and is earlier than the time of the
+    /// previous sample.
     func overlaps(in window: Range<Int>) -> Bool {
         window.dropFirst().contains { index in
             StartTimestamp.isOverlap(
