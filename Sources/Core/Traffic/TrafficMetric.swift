@@ -3,8 +3,8 @@ package import PromQL
 
 /// A selector of one of the metrics `engram:…`, which are not stored but computed for each query.
 ///
-/// The selected series have a sample at the start and the end of each of the query's windows. Each sample holds the
-/// events since the previous sample, so `increase` gives the exact count of a window.
+/// The selected series have samples only at the starts and ends of the query's windows. Each sample holds the events
+/// since the previous start or end, so `increase` gives the exact count of a window.
 package struct TrafficMetric: Sendable {
     private let measure: Measure
     private let matchers: [LabelMatcher]

@@ -13,7 +13,7 @@ struct Slots: Sendable {
 
     /// Divides a range into slots whose boundaries lie at `origin` plus multiples of `length`.
     ///
-    /// If the first slot would be shorter than half of `length`, it is joined with the next one.
+    /// If the first slot would be at most half as long as `length`, it is joined with the next one.
     init(_ range: ClosedRange<Int64>, length: Int64, origin: Int64 = 0) {
         let first =
             (range.lowerBound + length / 2 - origin).roundedDown(to: length) + origin + length

@@ -7,12 +7,14 @@ struct TrafficCounter: Sendable {
 
     /// The longest range, in milliseconds, that is counted from the raw series even if recordings exist.
     ///
-    /// The raw series are preferred because they are more exact than recordings.
+    /// The raw series are preferred because they are more exact than recordings. Recordings are still used if the raw
+    /// series have no samples at the start of the range, or if samples in the range may have been removed.
     static let shortRange = 6 * Slots.hour
     /// The length of an alert's window, and the short lookback for a second attempt if counting such a window fails.
     ///
-    /// Both are in milliseconds. The window and this lookback together are shorter than the ten minutes of samples that
-    /// ingesters always hold. Alerts therefore keep working while the store is unavailable.
+    /// Both are in milliseconds. The second attempt needs only the last eight minutes of samples, so alerts usually
+    /// keep working while the store is unavailable. Just after a flush, ingesters may hold as little as
+    /// `ingester.flushDelay`, which is five minutes by default.
     private static let alert = (window: 5 * Slots.minute, lookback: 3 * Slots.minute)
 
     /// Rejects a range if its timestamps could overflow, or if it is so long that counting would be slow even without

@@ -30,7 +30,7 @@ struct ResponseCode: Sendable {
     /// Whether the request never reached its destination, because a proxy answered or refused it.
     var neverArrived: Bool { parts.contains(where: Self.undelivered.contains) }
 
-    /// A human-readable description of the response; empty if the code is unknown.
+    /// A human-readable description of the response; empty if neither its code nor any of its flags is known.
     var words: String {
         let code = parts.first ?? ""
         let meaning =

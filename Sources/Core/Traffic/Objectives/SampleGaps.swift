@@ -7,7 +7,7 @@ internal import PromQL
 /// include bad events; it is then an outage. Other intervals without samples are ignored, because their good events
 /// would lower the error ratio. The time before the first sample is not an outage.
 struct SampleGaps {
-    /// The ends of the intervals in which any selector has samples.
+    /// The ends of the intervals in which any selector other than a filter has samples; see ``QueryInput/isFilter``.
     private let sampled: Set<Int64>
     /// The time after which intervals without samples count, in milliseconds since the Unix epoch.
     private let start: Int64

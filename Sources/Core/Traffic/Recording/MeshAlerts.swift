@@ -1,7 +1,7 @@
 /// The built-in rule group of each tenant for which `limits.recordServices` is enabled.
 ///
-/// Its alerts have the same names and labels as the alerts in `deploy/rules/istio.yml`, so the same Alertmanager routes
-/// work for both.
+/// The alerts on requests have the same names and labels as the alerts in `deploy/rules/istio.yml`, so the same
+/// Alertmanager routes work for both. `IstioConnectionsFail` exists only in this group.
 package enum MeshAlerts {
     package static let namespace = "engram"
 

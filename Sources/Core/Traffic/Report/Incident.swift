@@ -19,8 +19,7 @@ struct Incident: Sendable {
     private static let refusedShare = 0.5
     /// The minimum number of bad requests in an incident.
     ///
-    /// The minimum does not apply if the share of bad requests in the whole range reaches the threshold for an
-    /// incident.
+    /// The minimum does not apply to an incident that stands for scattered bad requests in the whole range; see `find`.
     private static let fewestEvents = 5.0
 
     let kind: Kind
@@ -95,7 +94,10 @@ struct Incident: Sendable {
         }
     }
 
-    /// Finds incidents by merging bad slots that are close together, or that have no requests between them.
+    /// Finds incidents by merging neighbouring bad slots.
+    ///
+    /// Slots are merged if they are close together, or if they are at most an hour apart with no requests between them.
+    /// In both cases, the share of bad requests in the merged time must still reach `share`.
     private static func find(
         _ kind: Kind,
         _ bad: [Double],

@@ -22,7 +22,8 @@ extension MetricKind: JSONConvertible {
                 || kind == .istio && storage.isWholeTenant
                     && Mesh.volumes.map(Recording.name).contains { names.contains(ByteString($0)) }
         }
-        // Prefer longer metric names, because current OpenTelemetry collectors use the longest of the possible names.
+        // Prefer names that contain `span`, and then names that begin with `calls`. Within each group, prefer longer
+        // names, because current OpenTelemetry collectors use the longest of the possible names.
         func rank(_ name: String) -> (Int, Int, String) {
             (name.contains("span") ? 2 : name.hasPrefix("calls") ? 1 : 0, name.count, name)
         }

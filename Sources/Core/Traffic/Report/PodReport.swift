@@ -11,7 +11,7 @@ struct PodReport {
     /// The maximum number of rows.
     ///
     /// The limit is needed because a workload may have thousands of pods in a month. The pods with the most failures
-    /// are listed first; ties are broken by the number of requests.
+    /// are kept; ties are broken by the number of requests.
     static let maximumPods = 200
 
     init(_ counts: [FlowCounts], of party: Party, _ maker: RowMaker) throws {

@@ -70,6 +70,8 @@ extension JSON {
     }
 
     /// Creates a number with `digits` significant digits; null if `value` is nil or not finite.
+    ///
+    /// All digits before the decimal point are kept, and a negative value becomes 0.
     init(_ value: Double?, digits: Double = 12) {
         guard let value, value.isFinite else {
             self = .null

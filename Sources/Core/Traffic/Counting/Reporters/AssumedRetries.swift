@@ -63,7 +63,8 @@ struct AssumedRetries: Sendable {
         return try await search(pods, in: span, use: nil, storage).times
     }
 
-    /// Finds the selected targets whose scrapes kept failing while failures were ignored, and the times of that.
+    /// Returns the selected targets whose scrapes kept failing while failures were ignored, and the times at which this
+    /// happened.
     private func search(
         _ selector: [LabelMatcher],
         in span: ClosedRange<Int64>,

@@ -26,7 +26,7 @@ struct ReturningPods {
         }
     }
 
-    /// The time of gaps that share cells, with the failures in that time.
+    /// A time span that covers gaps whose cells overlap or touch, and the failures in that span.
     ///
     /// Such gaps are settled together, because a comparison spreads the failures that it adds over a whole cell.
     private struct Period {
