@@ -499,6 +499,36 @@ final class RestoredDatabaseTests {
         await store.close()
     }
 
+    /// The ingester reads all of 5 large requests and cannot keep them, or it cannot read all of 1,001 small ones.
+    @Test(arguments: [(count: 5, size: 1_000_000), (count: 1001, size: 1)])
+    func `a lost deletion that the ingester had no room for is a loss`(
+        count: Int,
+        size: Int
+    ) async throws {
+        let keeper = try keeper()
+        _ = try await keeper.check()
+        try backUp()
+        for start in 0..<Int64(count) {
+            let selector = String(repeating: "m", count: size)
+            let range = TimeRange(start: start, end: start + 1)
+            _ = try await store.order([selector], of: .anonymous, in: range)
+        }
+        _ = try await store.status(advancing: .always)
+        _ = try await keeper.check()
+        try restore()
+
+        let report = try await keeper.check()
+        #expect(report.deletionsOrderedAgain.count == count - 1)
+        let missing = Set(0..<Int64(count)).subtracting(
+            report.deletionsOrderedAgain.map(\.range.start)
+        )
+        let start = try #require(missing.first)
+        let range = TimeRange(start: start, end: start + 1)
+        let losses = try await store.unacknowledgedLosses().filter { $0.cause == .databaseWentBack }
+        #expect(losses.contains { $0.affects(.anonymous, in: range) })
+        await store.close()
+    }
+
     @Test func `a deletion that becomes pending again is a possible loss`() async throws {
         let keeper = try keeper()
         let range = TimeRange(start: 5, end: 9)

@@ -67,7 +67,7 @@ struct FlushKeeperService: Service {
         }
         for loss in report.losses {
             logger.error(
-                "the database has lost blocks that this ingester no longer keeps",
+                "the database has lost blocks or deletion requests that this ingester no longer keeps",
                 metadata: [
                     "tenant": "\(loss.tenant?.name ?? "all")",
                     "from": "\(CalendarDate.text(milliseconds: loss.range.start))",

@@ -6,7 +6,8 @@ internal import MetricsModel
 /// At first a block is *kept*: the archive (`FlushArchive`, on the ingester's disk) has a copy of its bytes. The next
 /// `StoreMark` (a point in the database's history) becomes the block's *receipt*. Any database that has reached that
 /// mark contains the block. When the database has advanced far enough beyond the mark, the bytes are dropped and only a
-/// *trace* remains, which records the block's tenant and time range.
+/// *trace* remains, which records the block's tenant and time range. A deletion request for which the journal has no
+/// room leaves a trace too.
 ///
 /// Invariant: blocks and receipts are sorted by number, so the blocks without a receipt are the last ones.
 struct FlushJournal {
@@ -32,6 +33,8 @@ struct FlushJournal {
     /// selectors.
     static let maximumDeletions = 1000
     static let maximumDeletionsSize = 4 << 20
+    /// The longest time in milliseconds between a deletion request and its commit.
+    static let longestDeletionCommit: Int64 = 60_000
 
     private(set) var notes: FlushNotes
     private(set) var entries: [Entry]
@@ -173,17 +176,29 @@ struct FlushJournal {
         notes.deletions.removeAll { [settings] in $0.requestedAt < now - settings.duration }
     }
 
-    /// Remembers deletion requests, except the oldest ones if there are too many.
-    mutating func remember(_ deletions: [SeriesDeletion]) {
+    /// Remembers deletion requests, and leaves a trace of each request that exceeds the limits.
+    ///
+    /// The oldest requests of the tenant that uses the most room are forgotten first.
+    ///
+    /// - Parameter mark: The database's newest mark.
+    mutating func remember(_ deletions: [SeriesDeletion], at mark: StoreMark) {
         let new = unknown(among: deletions)
         guard !new.isEmpty else { return }
+        let ranked = Self.rankedByShare(notes.deletions + new)
         var size = 0
-        notes.deletions = (notes.deletions + new).sorted { $0.requestedAt > $1.requestedAt }
-            .prefix(Self.maximumDeletions)
-            .prefix { deletion in
-                size += deletion.selectors.reduce(0) { $0 + $1.utf8.count }
-                return size <= Self.maximumDeletionsSize
-            }.reversed()
+        let kept = ranked.prefix(Self.maximumDeletions).prefix { deletion in
+            size += deletion.selectorsSize
+            return size <= Self.maximumDeletionsSize
+        }
+        notes.deletions = kept.sorted { ($0.requestedAt, $0.number) < ($1.requestedAt, $1.number) }
+        let forgotten = ranked.dropFirst(kept.count)
+        guard let newest = forgotten.map(\.requestedAt).max() else { return }
+        addTrace(of: forgotten.map(\.loss), requestedBy: newest, mark)
+    }
+
+    /// Leaves a trace of the deletion requests of any tenant that were made until `time` and never read.
+    mutating func noteUnreadDeletions(requestedBy time: Int64, at mark: StoreMark) {
+        addTrace(of: [DataLoss(ofUnknownBlocksBefore: time)], requestedBy: time, mark)
     }
 
     /// Filters `deletions` down to the requests that the journal has not recorded yet.
@@ -227,7 +242,7 @@ struct FlushJournal {
             rest = rest.dropFirst(own.count)
             let isOld = receipt.mark.progress < horizon
             let leaving = own.filter { isOld || !$0.isKept }
-            addTrace(of: leaving, receipt.mark, now: now)
+            addTrace(of: leaving.map(\.record.loss), receipt.mark, now: now)
             expired += leaving.filter(\.isKept)
             guard leaving.count < own.count else { continue }
             staying += own.filter(\.isKept)
@@ -239,9 +254,35 @@ struct FlushJournal {
         return expired.map(\.number)
     }
 
-    private mutating func addTrace(of blocks: [Entry], _ mark: StoreMark, now: Int64) {
-        guard !blocks.isEmpty else { return }
-        let losses = Self.united(blocks.map(\.record.loss))
+    /// Sorts requests by the share of the limits that each one uses together with its tenant's newer requests.
+    private static func rankedByShare(_ deletions: [SeriesDeletion]) -> [SeriesDeletion] {
+        var used: [TenantID: (count: Int, size: Int)] = [:]
+        let newestFirst = deletions.sorted { $0.requestedAt > $1.requestedAt }
+        let ranked = newestFirst.map { deletion -> (share: Int, deletion: SeriesDeletion) in
+            var own = used[deletion.tenant] ?? (count: 0, size: 0)
+            own.count += 1
+            own.size += deletion.selectorsSize
+            used[deletion.tenant] = own
+            return (max(own.count * maximumDeletionsSize, own.size * maximumDeletions), deletion)
+        }
+        return ranked.sorted { $0.share < $1.share }.map(\.deletion)
+    }
+
+    /// Adds a trace of deletion requests, with the earliest mark at which all of them are surely committed.
+    ///
+    /// If that mark lies ahead, the trace gets `mark`. The next checks read these requests again and add later traces.
+    private mutating func addTrace(
+        of losses: [DataLoss],
+        requestedBy time: Int64,
+        _ mark: StoreMark
+    ) {
+        let progress = min(mark.progress, time + Self.longestDeletionCommit)
+        addTrace(of: losses, StoreMark(term: mark.term, progress: progress), now: mark.progress)
+    }
+
+    private mutating func addTrace(of single: [DataLoss], _ mark: StoreMark, now: Int64) {
+        guard !single.isEmpty else { return }
+        let losses = Self.united(single)
         let place = notes.traces.lastIndex { $0.mark.progress <= mark.progress }.map { $0 + 1 } ?? 0
         notes.traces.insert(
             FlushNotes.Trace(firstProgress: mark.progress, mark: mark, losses: losses),
@@ -293,4 +334,15 @@ struct FlushJournal {
 extension BlockRecord {
     /// The loss to record if the database loses this block.
     var loss: DataLoss { DataLoss(tenant: tenant, range: range, cause: .databaseWentBack) }
+}
+
+extension SeriesDeletion {
+    /// The loss to record if the database loses this request and it cannot be submitted again.
+    fileprivate var loss: DataLoss {
+        let times = TimeRange(start: max(0, range.start), end: max(0, range.end))
+        return DataLoss(tenant: tenant, range: times, cause: .databaseWentBack)
+    }
+
+    /// The total size of the selectors in bytes.
+    fileprivate var selectorsSize: Int { selectors.reduce(0) { $0 + $1.utf8.count } }
 }

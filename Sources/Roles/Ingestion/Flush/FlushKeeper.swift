@@ -78,9 +78,6 @@ public final class FlushKeeper: BlockStore {
     ///
     /// Each call restarts the time for which queries wait for the recovery.
     private static let blocksPerNotice = 8
-    /// The overlap in milliseconds between successive reads of deletion requests, needed because a request may be
-    /// committed late.
-    private static let deletionOverlap: Int64 = 60_000
     /// The minimum time in milliseconds between two saves of the notes, if only the latest database mark has changed.
     private static let saveInterval: Int64 = 10_000
 
@@ -189,8 +186,9 @@ public final class FlushKeeper: BlockStore {
         let doubtful = state.withLock { $0.journal.doubtful(in: term) }
         // The progress is about the time of the last check, unless the database's clock has been set back.
         let checkedAt = state.withLock { min($0.checkedAt, (known ?? status.mark).progress) }
+        // Successive reads overlap, because a request may be committed late.
         let deletions = try await history.deletions(
-            requestedSince: min(checkedAt, status.now) - Self.deletionOverlap,
+            requestedSince: min(checkedAt, status.now) - FlushJournal.longestDeletionCommit,
             limit: FlushJournal.maximumDeletions
         )
         if !doubtful.isEmpty {
@@ -206,7 +204,12 @@ public final class FlushKeeper: BlockStore {
             throw StoreError.unavailable("its server has changed")
         }
         let (expired, completeSince) = state.withLock { state in
-            state.journal.remember(deletions)
+            state.journal.remember(deletions, at: status.mark)
+            if deletions.count == FlushJournal.maximumDeletions, let oldest = deletions.last,
+                oldest.requestedAt >= checkedAt
+            {
+                state.journal.noteUnreadDeletions(requestedBy: oldest.requestedAt, at: status.mark)
+            }
             state.journal.expireDeletions(at: status.now)
             state.checkedAt = status.now
             // If blocks were just stored again, the mark predates them. A database that has reached the mark may then

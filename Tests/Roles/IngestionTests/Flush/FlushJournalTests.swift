@@ -102,4 +102,37 @@ import Testing
         }
         #expect(journal.losses(given: ["a": 6900]).count == 10)
     }
+
+    /// One tenant floods the journal with many or with large requests, while another makes a few small ones.
+    @Test(arguments: [(count: 1500, size: 10), (count: 12, size: 1 << 20)])
+    func `each deletion request is remembered, or reported if the database loses it`(
+        count: Int,
+        size: Int
+    ) throws {
+        let (busy, calm) = (try TenantID("busy"), try TenantID("calm"))
+        let all = (0..<Int64(count)).map { index in
+            SeriesDeletion(
+                tenant: index < 3 ? calm : busy,
+                number: index + 1,
+                selectors: [String(repeating: "m", count: index < 3 ? 10 : size)],
+                range: TimeRange(start: index, end: index + 1),
+                requestedAt: 100_000 * index
+            )
+        }
+        var journal = journal()
+        for start in stride(from: 0, to: count, by: count / 4) {
+            let batch = all[start...].prefix(count / 4)
+            let mark = StoreMark(term: "a", progress: try #require(batch.last).requestedAt + 1)
+            journal.remember(Array(batch), at: mark)
+        }
+        let forgotten = journal.unknown(among: all)
+        #expect(journal.notes.deletions.count == (size == 10 ? FlushJournal.maximumDeletions : 6))
+        #expect(forgotten == Array(all[3..<3 + count - journal.notes.deletions.count]))
+        for deletion in forgotten {
+            let losses = journal.losses(given: ["a": deletion.requestedAt])
+            #expect(losses.contains { $0.affects(busy, in: deletion.range) })
+            #expect(losses.allSatisfy { $0.tenant == busy })
+        }
+        #expect(journal.losses(given: ["a": all[count - 2].requestedAt]).isEmpty)
+    }
 }
