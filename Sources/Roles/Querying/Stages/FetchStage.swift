@@ -250,7 +250,12 @@ struct FetchStage: Sendable {
             ), groups.allSatisfy({ $0.labels.value(of: Labels.sender) == nil })
         else { return nil }
         if hasRoom { return groups }
-        return try await selection.labelValues(Labels.sender).isEmpty ? groups : nil
+        do {
+            return try await selection.labelValues(Labels.sender).isEmpty ? groups : nil
+        } catch QueryError.unavailable, QueryError.storeAway, is StoreError {
+            // Only a read of samples can answer without the store or return a partial result.
+            return nil
+        }
     }
 
     /// Fetches series, and joins the series that differ only in their `__sender__` label.

@@ -121,6 +121,27 @@ import Testing
         }
     }
 
+    @Test(arguments: ["", "job", "job, a"])
+    func `two senders of a series count once`(labels: String) async throws {
+        try await TestNode().serve { client async throws in
+            let lines = ["x", "y"].map {
+                "m{__temporality__=\"delta\",__sender__=\"\($0)\"} 1 \(TestNode.now)\n"
+            }.joined()
+            _ = try await client.send(
+                .post,
+                "/api/v1/import/prometheus",
+                body: ByteBuffer(string: lines)
+            ) {
+                $0[.contentType] = "text/plain"
+            }
+            for (selector, count) in [("m", 1), ("m{__sender__!=''}", 2)] {
+                let query = "query=count by (\(labels)) (\(selector))"
+                let body = try await client.post("/api/v1/query", query).body
+                #expect(body.contains(#","\#(count)"]"#), "\(query): \(body)")
+            }
+        }
+    }
+
     @Test func `federation and rules warn of deltas`() async throws {
         let node = TestNode()
         try await node.serve { client async throws in
