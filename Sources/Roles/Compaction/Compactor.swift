@@ -29,9 +29,7 @@ public final class Compactor: Sendable {
     private let board = StatusBoard()
     let metrics = CompactionMetrics()
 
-    /// The approximate maximum number of days that one pass merges.
-    ///
-    /// Further days wait for the next pass.
+    /// The number of days at which a pass stops listing blocks, and merges these days before it lists more.
     private static let maximumQueue = 10_000
     /// The maximum number of catalog rows or tenants in one call of the store.
     static let pageSize = 1000
@@ -146,7 +144,14 @@ public final class Compactor: Sendable {
     // MARK: Merging
 
     private func compact(_ tally: PassTally) async throws {
-        let queue = SharedQueue(try await dueDays())
+        var last: BlockRecord?
+        repeat {
+            try await compact(try await dueDays(after: &last), tally)
+        } while last != nil
+    }
+
+    private func compact(_ days: [CompactionDay], _ tally: PassTally) async throws {
+        let queue = SharedQueue(days)
         defer { setQueueLength(0) }
         // Each task takes days from the queue one by one, and runs one merge at a time.
         try await withThrowingTaskGroup(of: CompactionPassReport.self) { group in
@@ -166,11 +171,12 @@ public final class Compactor: Sendable {
 
     /// The days with blocks that may have to be merged, in a new order each time, so that workers begin with
     /// different days.
-    private func dueDays() async throws -> [CompactionDay] {
+    ///
+    /// - Parameter last: The last block that was listed; nil before the first call, and once all blocks are listed.
+    private func dueDays(after last: inout BlockRecord?) async throws -> [CompactionDay] {
         /// For each day, the total size in bytes of its blocks that may have to be merged.
         var days: [CompactionDay: Int] = [:]
         let latestEnd = now() - min(settings.delay, CompactionPlan.comparisonTime)
-        var last: BlockRecord?
         repeat {
             let page = try await store.liveBlocks(
                 belowLevel: CompactionPlan.dayLevel,

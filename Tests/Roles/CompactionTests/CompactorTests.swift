@@ -41,6 +41,27 @@ import Testing
         }
     }
 
+    @Test func `a pass reaches a tenant that follows 10,000 tenants with nothing to merge`()
+        async throws
+    {
+        let fixture = try DayFixture.replicated()
+        let recent = StoreFixture.now + DayFixture.hour
+        try await StoreFixture.with { place in
+            for block in fixture.blocks { try await place.store.publish(block) }
+            for number in 0..<10_000 {
+                var block = fixture.blocks[0]
+                block.record.tenant = try TenantID("a\(number)")
+                block.record.range = TimeRange(start: recent, end: recent + 1)
+                (block.record.size, block.record.directory) = (1, 0..<1)
+                try await place.store.publish(
+                    NewBlock(record: block.record, metrics: [], body: [0])
+                )
+            }
+            let pass = try await place.compactor(now: recent + DayFixture.hour).mergeDueDays()
+            #expect(pass.merges == 1 && pass.failures.isEmpty)
+        }
+    }
+
     /// The store fails once at each of its calls.
     @Test(arguments: FaultyStore.Moment.allCases)
     func `after a crash at any step queries find every sample once`(
