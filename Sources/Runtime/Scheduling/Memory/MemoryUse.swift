@@ -69,7 +69,7 @@ package enum MemoryUse: Int, CaseIterable, Sendable {
     /// Such a claim is still bounded, because the size of a request has a separate limit.
     var allowsOneLargeClaim: Bool {
         switch self {
-        case .samples, .queries, .rules, .definitions, .notifications: false
+        case .samples, .queries, .rules, .definitions, .notifications, .spool: false
         default: true
         }
     }

@@ -60,6 +60,15 @@ import Testing
         extendLifetime(held)
     }
 
+    @Test func `one response cannot exceed the limit for responses on disk`() async throws {
+        ledger.setLimit(2_000_000, for: .spool)
+        try await serve { client async throws in
+            let answer = try await client.post("/r?size=3000000", "")
+            #expect(answer.status == 429 && answer.body.contains("responses on disk"))
+        }
+        #expect(ledger.peak(of: .spool) <= 2_000_000 && ledger.size(of: .spool) == 0)
+    }
+
     @Test(arguments: [("x", 200), ("é", 200), ("<", 422)])
     func `escapes are charged, and a response that they do not fit is refused whole`(
         letter: String,
