@@ -216,6 +216,16 @@ import Testing
         }
     }
 
+    @Test func `the limit for responses counts samples before compression`() async throws {
+        var long = Query(name: "long")
+        long.start = 0
+        try await answer([long]) { status, _, body in #expect(status == 200 && body.count < 4000) }
+        var limits = TenantLimits()
+        limits.maxQueryResponseSize = 4000
+        let node = TestNode(limits: LimitsTable(defaults: limits))
+        try await answer([long], node: node) { status, _, _ in #expect(status == 422) }
+    }
+
     @Test func `what cannot be read or answered is refused with a text`() async throws {
         try await answer([], [7]) { status, _, body in
             #expect(status == 400)

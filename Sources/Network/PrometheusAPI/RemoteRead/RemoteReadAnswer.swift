@@ -64,10 +64,9 @@ final class RemoteReadAnswer: Sendable {
             case .streamedChunks:
                 let all = PrometheusChunk.chunks(of: samples, keepingStarts: keepsStarts)
                 for chunks in Self.frames(all) {
-                    try append(
-                        RemoteReadMessages.frame(labels, chunks, query: state.queryCount),
-                        &state
-                    )
+                    let frame = RemoteReadMessages.frame(labels, chunks, query: state.queryCount)
+                    try checkSize(state.spool.count + frame.count)
+                    try state.spool.append(frame)
                 }
             }
         }
@@ -111,13 +110,9 @@ final class RemoteReadAnswer: Sendable {
     private func compress(_ state: inout State) throws {
         guard !state.pending.isEmpty else { return }
         state.querySize += state.pending.count
-        try append(SnappyBlock.part(state.pending), &state)
+        try checkSize(state.size + state.querySize)
+        try state.spool.append(SnappyBlock.part(state.pending))
         state.pending.removeAll(keepingCapacity: true)
-    }
-
-    private func append(_ bytes: [UInt8], _ state: inout State) throws {
-        try checkSize(state.spool.count + bytes.count)
-        try state.spool.append(bytes)
     }
 
     func response(to connection: (any Channel)?) throws -> Response {
