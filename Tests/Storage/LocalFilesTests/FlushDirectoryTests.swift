@@ -110,6 +110,22 @@ import Testing
         withExtendedLifetime(scratch) {}
     }
 
+    @Test func `a file that cannot be read is deleted only after an error of the disk`() throws {
+        let scratch = try ScratchDirectory()
+        func directory(failingWith code: Int32) -> FlushDirectory {
+            var calls = LogFileCalls.posix
+            calls.read = { _, _, _ in -Int(code) }
+            return FlushDirectory(path: scratch.path, calls: calls)
+        }
+        let intact = FlushDirectory(path: scratch.path)
+        try intact.write(Self.block, number: 3)
+        #expect(throws: FileLogError.self) { try directory(failingWith: EACCES).load() }
+        #expect(try intact.load().blocks.map(\.number) == [3])
+        #expect(try directory(failingWith: EIO).load().damaged == [scratch.path + "/3.block"])
+        #expect(try intact.load().blocks.isEmpty)
+        withExtendedLifetime(scratch) {}
+    }
+
     @Test func `notes are marked as incomplete on a full disk, until the next save`() throws {
         let scratch = try ScratchDirectory()
         var calls = LogFileCalls.posix
