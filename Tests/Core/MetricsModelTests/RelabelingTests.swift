@@ -156,11 +156,17 @@ import Testing
         #expect(try Self.apply([], dropping: ["a"], to: labels) == labels)
     }
 
-    @Test func `values that grow without end stop growing`() throws {
+    /// The long value must stay, because the later rules have not run and the series has to be refused.
+    @Test(arguments: [[], ["a"]])
+    func `values that grow without end stop growing`(dropped: [String]) throws {
         let doubling = Self.rule {
             ($0.sourceLabels, $0.targetLabel, $0.replacement) = (["a"], "a", "$1$1")
         }
-        let result = try Self.apply(Array(repeating: doubling, count: 100), to: Self.labels)
+        let result = try Self.apply(
+            Array(repeating: doubling, count: 100),
+            dropping: dropped,
+            to: Self.labels
+        )
         let size = try #require(result?.value(of: "a")?.utf8.count)
         #expect((65_537...131_072).contains(size))
     }

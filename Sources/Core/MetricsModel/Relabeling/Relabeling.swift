@@ -72,7 +72,8 @@ public final class Relabeling: Sendable, Equatable {
         guard var labels = RelabeledSet(key) else { return Labels(unchecked: Array(key)) }
         for step in steps {
             guard Self.apply(step, to: &labels) else { return nil }
-            guard !labels.hasLargeValue else { break }
+            // Keep the long value even if its label is to be dropped, so that the series is refused.
+            guard !labels.hasLargeValue else { return labels.encoded }
         }
         for name in droppedLabels { labels.remove(name) }
         let result = labels.encoded
