@@ -50,10 +50,11 @@ package final class AlertCredentials: Sendable {
                     state.failure = nil
                     return
                 }
-                state.tls = try Self.tls(files, settings)
-                state.token = files.token.isEmpty ? nil : try Self.token(files.token, settings)
-                state.files = files
-                state.failure = nil
+                state = State(
+                    files: files,
+                    tls: try Self.tls(files, settings),
+                    token: files.token.isEmpty ? nil : try Self.token(files.token, settings)
+                )
             }
         } catch {
             let text = error.description

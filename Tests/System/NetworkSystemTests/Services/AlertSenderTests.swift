@@ -4,6 +4,7 @@ import JSONCoding
 import Logging
 import Machine
 import MetricsModel
+import NIOSSL
 import OutgoingHTTP
 import RuleScripts
 import Ruling
@@ -228,6 +229,30 @@ import Testing
                 #expect(server.lastHeaders["authorization"] == "Bearer \(token)")
             }
         }
+    }
+
+    @Test(.enabled(if: TestAuthority.unavailableReason == nil, "openssl is not installed"))
+    func `new trust roots are not used while the token is invalid`() throws {
+        let (authority, other) = (try TestAuthority(), try TestAuthority("other"))
+        let token = URL(filePath: authority.trustRoots + ".token")
+        try Data("first".utf8).write(to: token)
+        var settings = AlertSettings()
+        settings.tlsTrustRootsFile = authority.trustRoots
+        settings.alertmanagerTokenFile = token.path
+        let credentials = AlertCredentials(settings, logger: Logger(label: "test"))
+        credentials.refresh()
+        let first = credentials.tls.additionalTrustRoots
+
+        try Data(contentsOf: URL(filePath: other.trustRoots))
+            .write(to: URL(filePath: authority.trustRoots))
+        try Data("two words".utf8).write(to: token)
+        credentials.refresh()
+        #expect(credentials.tls.additionalTrustRoots == first && credentials.token == "first")
+
+        try Data("second".utf8).write(to: token)
+        credentials.refresh()
+        #expect(credentials.tls.additionalTrustRoots != first && credentials.token == "second")
+        extendLifetime((authority, other))
     }
 
     private func settings(isWebhook: Bool, _ url: String) throws -> AlertSettings {
