@@ -93,6 +93,13 @@ import Testing
         #expect(!loaded.defaults.yaml.contains("#"))
     }
 
+    @Test func `a value that overrides the lower default of a small process is a change`() throws {
+        let flags = ["--process-memory=16GiB", "--querier-max-memory=8GiB"]
+        let loaded = try load(.querier, ["--store-url=postgres://db/e"] + flags)
+        #expect(loaded.defaults.yaml.contains("maxMemory: 8589934592\n"))
+        #expect(loaded.changes.yaml.contains("# flag --querier-max-memory"))
+    }
+
     @Test func `only the keys of the executable are shown, by section`() throws {
         let yaml = try load(.distributor, ["--store-url=postgres://db/e"]).effectiveYAML
         let sections = yaml.split(separator: "\n").filter { !$0.hasPrefix(" ") }

@@ -1,3 +1,4 @@
+internal import Assembly
 package import ConfigurationText
 package import Limits
 
@@ -36,8 +37,14 @@ package struct LoadedConfiguration: Sendable {
     /// The configuration with only the values that were set and are not the defaults.
     package var changes: ShownConfiguration {
         let defaults = ServiceSettings(defaultsFor: executable)
-        return shown(settings, from: sources) { key in
-            sources[key.name] != nil && key.property.text(settings) != key.property.text(defaults)
+        // A value that equals the documented default is still a change if this machine has a lower default.
+        var fitted = defaults
+        fitted.roles.resources = settings.roles.resources
+        fitted.fitDefaults(to: executable, isInPod: settings.isInPod)
+        return shown(settings, from: sources) { [fitted] key in
+            let text = key.property.text(settings)
+            return sources[key.name] != nil
+                && (text != key.property.text(defaults) || text != key.property.text(fitted))
         }
     }
 
