@@ -31,9 +31,12 @@ extension Call {
         // `info` is step-invariant only if the selectors in its first argument all read the same time. Otherwise it
         // reads the info series at the time of each step.
         if function == .info { return arguments[0].sharedShift() != nil }
-        // `timestamp` of a selector with `@` is step-invariant, because it returns sample times, not step times.
-        if function == .timestamp, case .vectorSelector = arguments[0].withoutParentheses {
-            return true
+        // `timestamp` of a plain selector with `@` is step-invariant, because it returns sample times. For a `smoothed`
+        // or `anchored` selector it returns step times.
+        if function == .timestamp,
+            case .vectorSelector(let selector) = arguments[0].withoutParentheses
+        {
+            return selector.edges == .plain
         }
         return !function.changesWithTime
     }
