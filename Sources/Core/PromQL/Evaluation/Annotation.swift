@@ -179,8 +179,12 @@ extension HistogramNotes {
             (.quantileIsNaN, .quantileIsNaN), (.quantileIsSkewed, .quantileIsSkewed),
             (.fractionExcludesNaN, .fractionExcludesNaN),
         ]
-        return kinds.filter { contains($0.0) }.map {
-            Annotation($0.1, metricName: metricName)
+        return kinds.filter { contains($0.0) }.map { _, kind in
+            switch kind {
+            // These texts name no metric, so two metrics must give equal annotations.
+            case .conflictingResets, .reconciledBounds: Annotation(kind)
+            default: Annotation(kind, metricName: metricName)
+            }
         }
     }
 }

@@ -131,6 +131,11 @@ import Testing
         return Array(annotations)
     }
 
+    @Test func `an annotation that names no metric is the same for all metrics`() {
+        let notes: HistogramNotes = [.boundsReconciledInAddition, .conflictingResetsInSubtraction]
+        #expect(notes.annotations(metricName: "a") == notes.annotations(metricName: "b"))
+    }
+
     // MARK: Helpers
 
     private static func series(
