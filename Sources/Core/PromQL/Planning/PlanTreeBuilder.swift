@@ -225,7 +225,8 @@ extension Expression {
     /// Whether elements lose their metric names in this operation.
     fileprivate var dropsNames: Bool {
         switch self {
-        case .binary(let node): !node.operation.isComparison || node.returnsBool
+        case .binary(let node):
+            node.returnsBool || !(node.operation.isComparison || node.operation.isTrim)
         case .call(let call):
             if case .range(let computation) = call.function.definition.implementation {
                 !computation.keepsName

@@ -85,7 +85,7 @@ import Testing
         // Without their names, elements of several metrics may become equal.
         ("rate({job=\"a\"}[1m])", .materialised), ("last_over_time({job=\"a\"}[1m])", .streamed),
         ("{job=\"a\"} > 1", .streamed), ("-({job=\"a\"} > 1)", .materialised),
-        ("abs(-{job=\"a\"})", .streamed),
+        ("abs(-{job=\"a\"})", .streamed), ("{job=\"a\"} </ 1", .streamed),
     ])
     func `the plan shows the method of the evaluation`(
         query: String,
