@@ -218,8 +218,10 @@ struct TypeChecker {
 
     private func checkMatchingLabels(_ binary: BinaryOperation) throws(ParseError) {
         guard let matching = binary.matching ?? inapplicableMatchings[binary.sourceRange],
-            matching.isOn,
-            let label = matching.labels.first(where: matching.include.contains(bytesOf:))
+            matching.isOn, !matching.include.isEmpty
+        else { return }
+        let included = Set(matching.include.map { ByteString($0) })
+        guard let label = matching.labels.first(where: { included.contains(ByteString($0)) })
         else { return }
         throw error(
             "label \(QuotedText.quote(label)) must not occur in ON and GROUP clause at once",

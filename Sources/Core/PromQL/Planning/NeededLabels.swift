@@ -9,6 +9,8 @@ public enum NeededLabels: Sendable, Hashable {
     case allBut([String])
 
     static let none = NeededLabels.only([])
+    /// The most names in a list; a longer list is replaced by ``all``, because each node of a plan has its own copy.
+    private static let maximumNames = 256
 
     /// The labels that an aggregation needs from its operand.
     init(_ aggregation: Aggregation) {
@@ -46,7 +48,9 @@ public enum NeededLabels: Sendable, Hashable {
     }
 
     private init(_ labels: [String], isExcluded: Bool) {
-        if isExcluded {
+        if labels.count > Self.maximumNames {
+            self = .all
+        } else if isExcluded {
             self = .allBut((labels + ["__name__"]).distinctByBytes())
         } else {
             self = .only(labels.distinctByBytes())
@@ -58,17 +62,18 @@ public enum NeededLabels: Sendable, Hashable {
         switch (self, other) {
         case (.all, _), (_, .all): .all
         case (.only(let left), .only(let right)):
-            .only((left + right).distinctByBytes())
+            NeededLabels((left + right).distinctByBytes(), isExcluded: false)
         case (.allBut(let left), .allBut(let right)):
-            .allBut(Self.common(left, right))
+            .allBut(Self.filter(left, by: right, isMember: true))
         case (.allBut(let excluded), .only(let labels)), (.only(let labels), .allBut(let excluded)):
-            .allBut(excluded.filter { !labels.contains(bytesOf: $0) })
+            .allBut(Self.filter(excluded, by: labels, isMember: false))
         }
     }
 
-    private static func common(_ left: [String], _ right: [String]) -> [String] {
-        let right = Set(right.map { ByteString($0) })
-        return left.filter { right.contains(ByteString($0)) }
+    /// The names that are in `others` if `isMember` is true, and otherwise those that are not.
+    private static func filter(_ names: [String], by others: [String], isMember: Bool) -> [String] {
+        let others = Set(others.map { ByteString($0) })
+        return names.filter { others.contains(ByteString($0)) == isMember }
     }
 
     /// Compares names by their UTF-8 bytes, not by Unicode equivalence.

@@ -72,13 +72,25 @@ extension Evaluation {
         _ columns: [SeriesColumn],
         by names: [String]
     ) throws(EvaluationError) -> [SeriesColumn] {
+        var ranks: [ByteString: Int] = [:]
+        for (rank, name) in names.enumerated().reversed() { ranks[ByteString(name)] = rank }
+        // A key lists only the labels that its element has, so that its size does not depend on the number of names.
         let keyed = try control.compactMap(columns) { column in
-            (column, names.map { column.labels.value(of: $0) ?? "" })
+            var key: [(rank: Int, value: String)] = []
+            for (name, value) in column.labels.pairs {
+                if let rank = ranks[ByteString(name)] { key.append((rank, value)) }
+            }
+            return (column, key.sorted { $0.rank < $1.rank })
         }
         return try control.sorted(keyed) { left, right in
-            for (first, second) in zip(left.1, right.1) where !first.hasSameBytes(as: second) {
-                return NaturalOrder.precedes(first, second)
+            for (first, second) in zip(left.1, right.1) {
+                // An element that lacks a label comes before the elements that have it.
+                guard first.rank == second.rank else { return first.rank > second.rank }
+                guard first.value.hasSameBytes(as: second.value) else {
+                    return NaturalOrder.precedes(first.value, second.value)
+                }
             }
+            guard left.1.count == right.1.count else { return left.1.count < right.1.count }
             return left.0.labels < right.0.labels
         }.map(\.0)
     }
