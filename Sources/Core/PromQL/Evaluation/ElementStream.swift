@@ -74,10 +74,13 @@ final class EvaluationMemory {
 
     /// Charges the memory of ``samples`` to the query's account.
     let sampleMemory: ReusedMemory
+    /// The query's account, for memory that only some elements need.
+    let account: MemoryAccount
 
     init(stepCount: Int, _ control: EvaluationControl) throws(EvaluationError) {
         column = try StepColumn(stepCount: stepCount, memory: control.memory)
         sampleMemory = ReusedMemory(control.memory)
+        account = control.memory
         stopCheck = StopCheck(control)
     }
 }

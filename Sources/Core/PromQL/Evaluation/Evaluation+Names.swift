@@ -40,6 +40,14 @@ extension Evaluation {
             try stop.count(column.values.count)
             let hash = column.labels.key.withUnsafeBufferPointer { HashSlots.hash($0) }
             if let index = slots.number(hash: hash, { result[$0].labels == column.labels }) {
+                // The merged column also has a slot for each step between the two columns.
+                let (known, count) = (result[index].steps, column.values.count)
+                let end = max(known.upperBound, column.steps.upperBound)
+                let stepCount = end - min(known.lowerBound, column.firstStep)
+                let hasHistograms = column.hasHistograms || result[index].hasHistograms
+                let slotSize = 8 + (hasHistograms ? MemoryLayout<Histogram?>.stride : 0)
+                try stop.count(stepCount)
+                try budget.charge(0, extraSize: slotSize * max(0, stepCount - known.count - count))
                 try result[index].merge(column)
             } else {
                 _ = slots.insert(hash: hash)

@@ -27,7 +27,10 @@ extension Evaluation {
         case .parenthesized(let node): return try stream(node.expression, grid)
         case .unary(let node):
             let base = try stream(node.operand, grid)
-            return node.isNegation ? try renamed(base, grid) { $0.column.negate() } : base
+            guard node.isNegation else { return base }
+            return try renamed(base, grid) { memory throws(EvaluationError) in
+                try memory.column.negate(&memory.stopCheck)
+            }
         case .call(let call): return try callStream(call, grid)
         case .binary(let node)
         where node.left.valueType == .scalar || node.right.valueType == .scalar:
@@ -48,8 +51,9 @@ extension Evaluation {
                 memory.column.mapFloats { _, value in function(value) }
             }
         case .histograms(let function):
-            return try renamed(try stream(call.arguments[0], grid), grid) { memory in
-                memory.column.mapSamples { _, value in
+            return try renamed(try stream(call.arguments[0], grid), grid) {
+                memory throws(EvaluationError) in
+                try memory.column.mapSamples(&memory.stopCheck) { _, value in
                     guard case .histogram(let histogram) = value else { return nil }
                     return .float(function(histogram))
                 }
@@ -86,7 +90,7 @@ extension Evaluation {
             var columns: [SeriesColumn] = []
             columns.reserveCapacity(span.count)
             for index in span {
-                try memory.stopCheck.count(StopCheck.seriesWeight)
+                try memory.stopCheck.count(StopCheck.seriesWeight + memory.column.stepCount)
                 try stream.compute(index, memory)
                 let column = memory.column.column(
                     stream.labels(at: index),
@@ -111,7 +115,7 @@ extension Evaluation {
     func renamed(
         _ base: any ElementStream,
         _ grid: StepGrid,
-        _ transform: @escaping @Sendable (EvaluationMemory) -> Void
+        _ transform: @escaping MappedStream.Transform
     ) throws(EvaluationError) -> any ElementStream {
         let stream = MappedStream(base, namePolicy, transform)
         guard namePolicy == .drop, !base.hasOneName else { return stream }
@@ -121,10 +125,10 @@ extension Evaluation {
 
 extension StepColumn {
     /// Changes the sign of all values.
-    func negate() {
+    func negate(_ stopCheck: inout StopCheck) throws(EvaluationError) {
         for step in span where !values[step].isAbsent { values[step] = values[step].negated }
         guard !histograms.isEmpty else { return }
-        mapSamples { _, value in
+        try mapSamples(&stopCheck) { _, value in
             if case .histogram(let histogram) = value {
                 .histogram(histogram.negated)
             } else {

@@ -91,6 +91,7 @@ final class Evaluation {
             try budget.charge(grid.count - 1)
             return [Double](repeating: value, count: grid.count)
         }
+        try control.check()
         let mark = budget.mark
         try budget.charge(grid.count)
         let values = try scalarNode(expression, grid)

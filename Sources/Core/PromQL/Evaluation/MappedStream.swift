@@ -2,15 +2,17 @@ internal import MetricsModel
 
 /// The elements of another stream with changed values.
 final class MappedStream: ElementStream {
+    /// Changes the element in ``EvaluationMemory/column``.
+    typealias Transform = @Sendable (EvaluationMemory) throws(EvaluationError) -> Void
+
     private let base: any ElementStream
     private let namePolicy: NamePolicy
-    private let transform: @Sendable (EvaluationMemory) -> Void
+    private let transform: Transform
 
-    /// - Parameter transform: Changes the element in ``EvaluationMemory/column``.
     init(
         _ base: any ElementStream,
         _ namePolicy: NamePolicy,
-        _ transform: @escaping @Sendable (EvaluationMemory) -> Void
+        _ transform: @escaping Transform
     ) {
         self.base = base
         self.namePolicy = namePolicy
@@ -35,7 +37,9 @@ final class MappedStream: ElementStream {
 
     func compute(_ index: Int, _ memory: EvaluationMemory) throws(EvaluationError) {
         try base.compute(index, memory)
-        if !memory.column.span.isEmpty { transform(memory) }
+        guard !memory.column.span.isEmpty else { return }
+        try memory.stopCheck.count(memory.column.span.count)
+        try transform(memory)
     }
 }
 
@@ -47,18 +51,5 @@ extension StepColumn {
     func mapFloats(_ body: (_ step: Int, _ value: Double) -> Double) {
         for step in span where !values[step].isAbsent { values[step] = body(step, values[step]) }
         setFloats(span)
-    }
-
-    /// Replaces each value.
-    ///
-    /// If the body returns nil, the value is removed.
-    func mapSamples(_ body: (_ step: Int, _ value: SampleValue) -> SampleValue?) {
-        var results: [(Int, SampleValue)] = []
-        for step in span {
-            guard let value = sample(at: step) else { continue }
-            if let result = body(step, value) { results.append((step, result)) }
-        }
-        removeAll()
-        for (step, value) in results { append(value, at: step) }
     }
 }

@@ -78,7 +78,7 @@ final class SelectorStream: ElementStream {
             if memory.samples.histograms.isEmpty {
                 smoothed(memory)
             } else {
-                smoothedHistograms(memory, name: source.labels(at: index).name)
+                try smoothedHistograms(memory, name: source.labels(at: index).name)
             }
         } else if memory.samples.histograms.isEmpty, content == .value {
             newestFloats(memory)
@@ -176,37 +176,39 @@ final class SelectorStream: ElementStream {
 
     /// Interpolates a histogram at the time of each step, from the nearest samples before and after that time within
     /// the lookback.
-    private func smoothedHistograms(_ memory: EvaluationMemory, name: String) {
+    private func smoothedHistograms(
+        _ memory: EvaluationMemory,
+        name: String
+    ) throws(EvaluationError) {
         let samples = memory.samples
         let times = samples.histograms.timestamps
         let series = HistogramSeries(timestamps: times, values: samples.histograms.values)
         memory.column.removeAll()
         for step in 0..<grid.count {
             let reference = shift.reference(at: grid.time(step))
-            let range = TimeRange(
-                start: reference.saturatingSubtract(lookback).saturatingAdd(1),
-                end: reference.saturatingAdd(lookback).saturatingAdd(1)
+            let bounds = (
+                after: reference.saturatingSubtract(lookback),
+                through: reference.saturatingAdd(lookback)
             )
-            let first = times.firstIndex { range.contains($0) }
-            let hasFloats = samples.timestamps.contains { range.contains($0) }
-            guard let first else {
+            let indexes = times.withUnsafeBufferPointer { $0.indexes(in: bounds) }
+            let hasFloats = samples.timestamps.withUnsafeBufferPointer {
+                !$0.indexes(in: bounds).isEmpty
+            }
+            guard !indexes.isEmpty else {
                 if hasFloats { smoothedFloat(at: step, reference, memory, samples) }
                 continue
             }
+            try memory.stopCheck.count(indexes.count)
             guard !hasFloats else {
                 memory.annotations.add(Annotation(.mixedKinds, metricName: name), at: position)
                 continue
             }
-            let end = times.lastIndex { range.contains($0) }.map { $0 + 1 } ?? first + 1
             let outcome = series.smoothedValue(
-                in: HistogramWindow(
-                    indexes: first..<end,
-                    start: reference.saturatingSubtract(lookback),
-                    end: reference
-                )
+                in: HistogramWindow(indexes: indexes, start: bounds.after, end: reference)
             )
             memory.annotations.add(outcome.notes, metricName: name, at: position)
             guard let value = outcome.value else { continue }
+            try memory.stopCheck.count(.histogram(value))
             memory.samplesProcessed += value.budget
             memory.column.append(value, at: step)
         }

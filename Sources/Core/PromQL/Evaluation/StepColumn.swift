@@ -66,6 +66,34 @@ final class StepColumn {
         }
     }
 
+    /// Replaces each value.
+    ///
+    /// If the body returns nil, the value is removed.
+    func mapSamples(
+        _ stopCheck: inout StopCheck,
+        _ body: (_ step: Int, _ value: SampleValue) -> SampleValue?
+    ) throws(EvaluationError) {
+        let (steps, old) = (span, histograms)
+        // The old histograms stay charged while the new ones are appended.
+        let oldSize = listSize + MemoryLayout<Histogram?>.stride * old.count
+        (span, histograms, listSize) = (0..<0, [], oldSize)
+        defer { listSize -= oldSize }
+        // Appending at a step changes no float of a later step.
+        for step in steps {
+            let value: SampleValue
+            if !values[step].isAbsent {
+                value = .float(values[step])
+            } else if !old.isEmpty, let histogram = old[step] {
+                value = .histogram(histogram)
+            } else {
+                continue
+            }
+            try stopCheck.count(value)
+            if let result = body(step, value) { append(result, at: step) }
+            if let failure { throw failure }
+        }
+    }
+
     /// Charges for one histogram slot per step and for `size` more bytes of buckets; returns false if that fails.
     private func makeRoom(forLists size: Int) -> Bool {
         guard failure == nil else { return false }

@@ -21,7 +21,10 @@ struct CompensatedBuckets: Sendable {
         var position = 0
         for source in buckets.indexes.indices {
             let index = buckets.indexes[source]
-            while position < indexes.count, indexes[position] < index { position += 1 }
+            if position < indexes.count, indexes[position] < index {
+                // Search instead of scanning, so that adding a few buckets to many takes little time.
+                position = indexes.partitioningIndex { $0 >= index }
+            }
             guard position < indexes.count, indexes[position] == index else {
                 merge(buckets, from: source, at: position)
                 return

@@ -18,14 +18,18 @@ extension Evaluation {
         let grouping = node.isWithout ? node.grouping : node.grouping + [label]
         let projection = LabelProjection(grouping: grouping, isWithout: node.isWithout)
         var counts = ValueCounts(label: label, projection: projection, budget: budget)
+        var stop = StopCheck(control)
         for column in columns {
             try control.check()
             try budget.charge(column)
             counts.begin(column.labels)
             for (step, histogram) in zip(column.steps, column.histograms) {
-                if let histogram { try counts.add(histogram.text, at: step) }
+                guard let histogram else { continue }
+                try stop.count(StopCheck.histogramWeight * histogram.budget)
+                try counts.add(histogram.text, at: step)
             }
             for (step, value) in zip(column.steps, column.values) where !value.isAbsent {
+                try stop.count(1)
                 try counts.add(value, at: step)
             }
         }

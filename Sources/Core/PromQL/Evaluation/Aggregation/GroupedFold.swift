@@ -32,20 +32,18 @@ struct GroupedFold<Fold: GroupFold>: Sendable {
         histograms = HistogramFold()
     }
 
-    /// Adds an element to a group; the slots of a new group are allocated here.
+    /// Adds the floats of an element to a group; the slots of a new group are allocated here.
     ///
     /// - Parameter group: The result of ``number(of:)``.
     mutating func add(_ element: StepColumn, to group: Int, dropsName: Bool) {
         addSlots(ifNew: group)
         self.dropsName[group] = self.dropsName[group] || dropsName
-        let slot = group * stepCount
-        fold.fold(element.floats, at: slot + element.span.lowerBound)
-        if !element.histograms.isEmpty {
-            for step in element.span {
-                guard let histogram = element.histograms[step] else { continue }
-                histograms.add(histogram, at: slot + step, histogramUse)
-            }
-        }
+        fold.fold(element.floats, at: group * stepCount + element.span.lowerBound)
+    }
+
+    /// Adds a histogram of the element whose floats were added last.
+    mutating func add(_ histogram: Histogram, at step: Int, to group: Int) {
+        histograms.add(histogram, at: group * stepCount + step, histogramUse)
     }
 
     /// Merges the groups of `other`, which has accumulated different elements of the same aggregation, into this fold.

@@ -36,21 +36,38 @@ final class SpanFold<Fold: GroupFold>: Sendable {
         var part = free.withLock { $0.popLast() } ?? empty
         var key: [UInt8] = []
         for index in span {
-            try memory.stopCheck.count(StopCheck.seriesWeight)
+            try memory.stopCheck.count(StopCheck.seriesWeight + memory.column.stepCount)
             try stream.compute(index, memory)
             guard !memory.column.span.isEmpty else { continue }
             key.removeAll(keepingCapacity: true)
             keys.append(index, to: &key)
-            let (groupCount, histogramSize) = (part.groupCount, part.histogramSize)
-            let labelSize = part.labelSize
+            let (groupCount, labelSize) = (part.groupCount, part.labelSize)
             let group = part.number(of: key)
             if group == groupCount { try charge(groups: 1, labelSize: part.labelSize - labelSize) }
             part.add(memory.column, to: group, dropsName: stream.dropsName(at: index))
             guard !memory.column.histograms.isEmpty else { continue }
             if let ignored { memory.annotations.add(ignored, at: place) }
-            try budget.charge(0, extraSize: part.histogramSize - histogramSize)
+            try addHistograms(memory, to: group, of: &part)
         }
         return part
+    }
+
+    /// Adds the histograms of the element that was computed last.
+    ///
+    /// The budget is charged at each step, because an element can repeat one large histogram at millions of steps.
+    private func addHistograms(
+        _ memory: EvaluationMemory,
+        to group: Int,
+        of part: inout Part
+    ) throws(EvaluationError) {
+        for step in memory.column.span {
+            guard let histogram = memory.column.histogram(at: step) else { continue }
+            try memory.stopCheck.count(.histogram(histogram))
+            let size = part.histogramSize
+            part.add(histogram, at: step, to: group)
+            guard part.histogramSize != size else { continue }
+            try budget.charge(0, extraSize: part.histogramSize - size)
+        }
     }
 
     /// Charges the budget for a part that another querier has computed.

@@ -112,8 +112,11 @@ extension Evaluation {
     /// The times of the samples if the argument is a selector, otherwise the times of the steps.
     func timestamp(_ call: Call, _ grid: StepGrid) throws(EvaluationError) -> any ElementStream {
         if let times = try sampleTimes(call, grid, .time) { return times }
-        return try renamed(try stream(call.arguments[0], grid), grid) { memory in
-            memory.column.mapSamples { step, _ in .float(Double(grid.time(step)) / 1000) }
+        return try renamed(try stream(call.arguments[0], grid), grid) {
+            memory throws(EvaluationError) in
+            try memory.column.mapSamples(&memory.stopCheck) { step, _ in
+                .float(Double(grid.time(step)) / 1000)
+            }
         }
     }
 

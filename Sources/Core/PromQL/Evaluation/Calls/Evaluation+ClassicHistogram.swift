@@ -93,11 +93,13 @@ extension Evaluation {
     ) throws(EvaluationError) -> [SeriesColumn] {
         var result: [SeriesColumn] = []
         var buckets = ClassicBuckets()
+        var stop = StopCheck(control)
         for group in groups {
             try control.check()
             try budget.charge(group.steps.count)
             var builder = ColumnBuilder()
             for step in group.steps {
+                try stop.count(group.buckets.count)
                 buckets.removeAll()
                 for (bound, column) in group.buckets {
                     let count = column.value(at: step)
@@ -115,6 +117,7 @@ extension Evaluation {
                     )
                     continue
                 }
+                try stop.count(.histogram(histogram))
                 let estimate = native(histogram, step)
                 annotations.add(estimate.notes, metricName: name, at: place)
                 builder.append(estimate.value, at: step)
@@ -186,21 +189,23 @@ extension Evaluation {
         by quantile: [Double],
         into label: String
     ) throws(EvaluationError) -> [SeriesColumn] {
-        var texts: [UInt64: String] = [:]
-        for step in column.steps {
-            let value = quantile[step]
-            if texts[value.bitPattern] == nil {
-                texts[value.bitPattern] = FloatText.openMetrics(value)
+        var steps: [UInt64: [Int]] = [:]
+        for step in column.steps { steps[quantile[step].bitPattern, default: []].append(step) }
+        var parts: [SeriesColumn] = []
+        var stop = StopCheck(control)
+        for (bits, own) in steps.sorted(by: { $0.key < $1.key }) {
+            var builder = ColumnBuilder()
+            for step in own {
+                if let value = column.sample(at: step) { builder.append(value, at: step) }
             }
+            try stop.count(builder.values.count + EvaluationControl.labelWeight)
+            let text = FloatText.openMetrics(Double(bitPattern: bits))
+            let labels = column.labels.setting(label, to: text)
+            guard let part = builder.column(labels, dropsName: column.dropsName) else { continue }
+            try budget.charge(part)
+            parts.append(part)
         }
-        return try control.compactMap(texts.sorted { $0.key < $1.key }) {
-            bits,
-            text throws(EvaluationError) in
-            var part = column.filtered { quantile[$0].bitPattern == bits }
-            part?.labels = column.labels.setting(label, to: text)
-            if let part { try budget.charge(part) }
-            return part
-        }
+        return parts
     }
 }
 

@@ -27,6 +27,7 @@ extension Evaluation {
             if !key.isEmpty { byIdentity[key, default: []].append(source) }
         }
         var result: [SeriesColumn] = []
+        var stop = StopCheck(control)
         for element in base {
             try control.check()
             if request.isInfoSource(element.labels) {
@@ -35,7 +36,8 @@ extension Evaluation {
             }
             let joined = byIdentity[element.labels.keeping(identity)] ?? []
             result += try InfoJoin(request: request, element: element, sources: joined).columns(
-                budget
+                budget,
+                &stop
             )
         }
         return try merged(result)
@@ -51,7 +53,10 @@ private struct InfoJoin {
     /// Returns the element with the labels of its info series added.
     ///
     /// If the matching info series change from step to step, there is one column for each set of labels.
-    func columns(_ budget: SampleBudget) throws(EvaluationError) -> [SeriesColumn] {
+    func columns(
+        _ budget: SampleBudget,
+        _ stop: inout StopCheck
+    ) throws(EvaluationError) -> [SeriesColumn] {
         guard !sources.isEmpty else { return unmatched.map { [$0] } ?? [] }
         // Info series rarely change, so labels are computed only for the steps at which the matching series change.
         var builders: [Labels: ColumnBuilder] = [:]
@@ -60,6 +65,7 @@ private struct InfoJoin {
         var labels: Labels?
         for step in element.steps {
             guard let value = element.sample(at: step) else { continue }
+            try stop.count(EvaluationControl.labelWeight * sources.count)
             let chosen = try newestSources(at: step)
             if chosen != previous {
                 labels = try self.labels(with: chosen)

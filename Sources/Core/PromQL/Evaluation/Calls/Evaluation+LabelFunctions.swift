@@ -69,7 +69,8 @@ extension Evaluation {
         var columns = columns
         for index in columns.indices {
             let labels = columns[index].labels
-            try stop.count(EvaluationControl.labelWeight + instructionCount * labels.key.count / 8)
+            let lookups = EvaluationControl.labelWeight * (1 + parts.labels)
+            try stop.count(lookups + instructionCount * labels.key.count / 8)
             // Reserve the most memory that the new labels can need. The new value counts twice, because it exists as a
             // string and in the new labels.
             let most = labels.key.count + 2 * (parts.text + parts.labels * labels.key.count)

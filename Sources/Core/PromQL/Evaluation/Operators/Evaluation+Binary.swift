@@ -45,7 +45,7 @@ extension Evaluation {
         let operation = node.operation
         let returnsBool = node.returnsBool
         let position = node.sourceRange
-        let transform: @Sendable (EvaluationMemory) -> Void = { memory in
+        let transform: MappedStream.Transform = { memory throws(EvaluationError) in
             guard !memory.column.histograms.isEmpty || operation.isTrim else {
                 memory.column.mapFloats { step, value in
                     let (left, right) = isLeft ? (scalars[step], value) : (value, scalars[step])
@@ -53,7 +53,7 @@ extension Evaluation {
                 }
                 return
             }
-            memory.column.mapSamples { step, value in
+            try memory.column.mapSamples(&memory.stopCheck) { step, value in
                 let scalar = SampleValue.float(scalars[step])
                 let (left, right) = isLeft ? (scalar, value) : (value, scalar)
                 let outcome = BinaryOperator.apply(

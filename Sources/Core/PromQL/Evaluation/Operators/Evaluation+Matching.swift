@@ -26,7 +26,7 @@ extension Evaluation {
             many: many,
             one: one,
             groups: groups,
-            memory: control.memory,
+            control: control,
             note: { annotation, step, element in remarks.add(annotation, at: step, of: element) },
             isActive: (0..<grid.count).map { step in
                 (manyPresence[step] || matching.fillLeft != nil)

@@ -17,6 +17,7 @@ extension Evaluation {
             chosen = left + [SeriesColumn?](repeating: nil, count: right.count)
             for group in groups {
                 let presence = StepPresence(group.left.map { left[$0] })
+                try stop.count(presence.stepCount)
                 for index in group.right {
                     try stop.count(right[index].values.count)
                     chosen[left.count + index] = right[index].filtered { !presence[$0] }
@@ -26,6 +27,7 @@ extension Evaluation {
             chosen = [SeriesColumn?](repeating: nil, count: left.count)
             for group in groups where !group.left.isEmpty {
                 let presence = StepPresence(group.right.map { right[$0] })
+                try stop.count(presence.stepCount)
                 for index in group.left {
                     try stop.count(left[index].values.count)
                     chosen[index] = left[index].filtered {
@@ -53,6 +55,9 @@ struct StepPresence {
             }
         }
     }
+
+    /// The number of steps from the first value to the last one.
+    var stepCount: Int { flags.count }
 
     subscript(step: Int) -> Bool {
         let index = step - firstStep

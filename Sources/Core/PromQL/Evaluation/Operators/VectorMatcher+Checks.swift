@@ -46,6 +46,8 @@ extension VectorMatcher {
             var isTaken = [Bool](repeating: false, count: isActive.count)
             for index in manyIndexes {
                 let isMixed = hasHistograms(many[index], oneIndexes)
+                // A step with histograms searches the partners.
+                try stop.count(oneIndexes.count * (isMixed ? many[index].steps.count : 1))
                 for step in many[index].steps
                 where many[index].isPresent(at: step) && isActive[step]
                     && (presence[step] || oneFill != nil)
@@ -65,6 +67,7 @@ extension VectorMatcher {
         // Two elements can only get the same result labels if labels are removed or replaced.
         guard matchLabels.canCollide else { return }
         for partner in oneIndexes {
+            try stop.count(manyIndexes.count * EvaluationControl.labelWeight)
             results.removeAll()
             let numbers = try manyIndexes.map { index throws(EvaluationError) in
                 try resultMemory.cover(2 * results.keySize)
@@ -81,25 +84,29 @@ extension VectorMatcher {
         }
     }
 
-    private func checkDisjoint(
+    private mutating func checkDisjoint(
         _ indexes: [Int],
         _ partner: Int
     ) throws(EvaluationError) {
-        var isTaken = [Bool](repeating: false, count: isActive.count)
+        let steps = one[partner].steps
+        try stop.count(steps.count)
+        var isTaken = [Bool](repeating: false, count: steps.count)
         for index in indexes {
             let isMixed = hasHistograms(many[index], [partner])
-            for step in many[index].steps
+            let shared = many[index].steps.clamped(to: steps)
+            try stop.count(shared.count * (isMixed ? StopCheck.histogramWeight : 1))
+            for step in shared
             where many[index].isPresent(at: step) && isActive[step]
                 && one[partner].isPresent(at: step)
                 && (!isMixed || areCompatible(many[index], [partner], at: step))
             {
-                guard !isTaken[step] else {
+                guard !isTaken[step - steps.lowerBound] else {
                     throw .execution(
                         message: "multiple matches for labels: grouping labels must ensure "
                             + "unique matches"
                     )
                 }
-                isTaken[step] = true
+                isTaken[step - steps.lowerBound] = true
             }
         }
     }

@@ -28,6 +28,10 @@ struct VectorMatcher {
     var results = GroupIndex()
     /// Charges for the memory of the result labels, which may include long labels of the "one" side.
     let resultMemory: ReusedMemory
+    /// Charges for the buckets of the result that is being built.
+    private let listMemory: ReusedMemory
+    /// Counts the work on pairs of elements, whose number can be the product of the sizes of both sides.
+    var stop: StopCheck
 
     init(
         operation: BinaryOperator,
@@ -37,7 +41,7 @@ struct VectorMatcher {
         many: [SeriesColumn],
         one: [SeriesColumn],
         groups: MatchGroups,
-        memory: MemoryAccount,
+        control: EvaluationControl,
         note: @escaping (Annotation, Int, Labels) -> Void,
         isActive: [Bool]
     ) {
@@ -51,7 +55,9 @@ struct VectorMatcher {
         self.note = note
         self.isActive = isActive
         dropsName = returnsBool || !(operation.isComparison || operation.isTrim)
-        resultMemory = ReusedMemory(memory)
+        resultMemory = ReusedMemory(control.memory)
+        listMemory = ReusedMemory(control.memory)
+        stop = StopCheck(control)
         matchLabels = MatchLabels(matching, dropsReserved: dropsName && !delaysNameRemoval)
     }
 
@@ -80,10 +86,13 @@ struct VectorMatcher {
         for index in manyIndexes {
             let element = many[index]
             for partner in oneIndexes {
-                if let column = joined(element, one[partner]) { try emit(marked(column), index) }
+                try stop.count(1 + element.steps.clamped(to: one[partner].steps).count)
+                if let column = try joined(element, one[partner]) {
+                    try emit(marked(column), index)
+                }
             }
             guard let oneFill, let onePresence else { continue }
-            if let column = filled(element, oneFill, onePresence, groups.key(group)) {
+            if let column = try filled(element, oneFill, onePresence, groups.key(group)) {
                 try emit(marked(column), index)
             }
         }
@@ -91,17 +100,20 @@ struct VectorMatcher {
         let presence = StepPresence(manyIndexes.map { many[$0] })
         let key = groups.key(group)
         for partner in oneIndexes {
-            if let column = filled(manyFill, one[partner], presence, key) {
+            if let column = try filled(manyFill, one[partner], presence, key) {
                 try emit(marked(column), many.count + partner)
             }
         }
     }
 
     /// Applies the operator to an element of the "many" side and its partner on the "one" side.
-    private func joined(_ element: SeriesColumn, _ other: SeriesColumn) -> SeriesColumn? {
+    private mutating func joined(
+        _ element: SeriesColumn,
+        _ other: SeriesColumn
+    ) throws(EvaluationError) -> SeriesColumn? {
         let builder =
             hasHistograms(element, other)
-            ? build(mixed: element.steps.clamped(to: other.steps), of: element.labels) { step in
+            ? try build(mixed: element.steps.clamped(to: other.steps), of: element.labels) { step in
                 (element.sample(at: step), other.sample(at: step))
             }
             : build(floats: element, other)
@@ -110,15 +122,15 @@ struct VectorMatcher {
 
     /// Applies the operator to an element of the "many" side and the fill value, at the steps at which the element has
     /// no partner.
-    private func filled(
+    private mutating func filled(
         _ element: SeriesColumn,
         _ fill: Double,
         _ presence: StepPresence,
         _ key: Labels
-    ) -> SeriesColumn? {
+    ) throws(EvaluationError) -> SeriesColumn? {
         let builder =
             hasHistograms(element, element)
-            ? build(mixed: element.steps, of: element.labels) { step in
+            ? try build(mixed: element.steps, of: element.labels) { step in
                 (element.sample(at: step), presence[step] ? nil : .float(fill))
             }
             : build(element.steps) { step in
@@ -129,15 +141,15 @@ struct VectorMatcher {
 
     /// Applies the operator to the fill value and an element of the "one" side, at the steps at which the element has
     /// no partner.
-    private func filled(
+    private mutating func filled(
         _ fill: Double,
         _ other: SeriesColumn,
         _ presence: StepPresence,
         _ key: Labels
-    ) -> SeriesColumn? {
+    ) throws(EvaluationError) -> SeriesColumn? {
         let builder =
             hasHistograms(other, other)
-            ? build(mixed: other.steps, of: key) { step in
+            ? try build(mixed: other.steps, of: key) { step in
                 (presence[step] ? nil : .float(fill), other.sample(at: step))
             }
             : build(other.steps) { step in
@@ -224,20 +236,28 @@ struct VectorMatcher {
     }
 
     /// Applies the operator at the steps at which both operands have a float or a histogram.
-    private func build(
+    private mutating func build(
         mixed steps: Range<Int>,
         of element: Labels,
         _ values: (_ step: Int) -> (many: SampleValue?, one: SampleValue?)
-    ) -> ColumnBuilder {
-        var builder = ColumnBuilder()
+    ) throws(EvaluationError) -> ColumnBuilder {
+        var (builder, listSize) = (ColumnBuilder(), 0)
         for step in steps where isActive[step] {
             guard case (let many?, let one?) = values(step) else { continue }
+            try stop.count(many)
+            try stop.count(one)
             let (left, right) = manyIsRight ? (one, many) : (many, one)
             let outcome = BinaryOperator.apply(operation, left, right, returnsBool: returnsBool)
             if let annotation = operation.annotation(outcome.notes, left, right) {
                 note(annotation, step, element)
             }
-            if let value = outcome.value { builder.append(value, at: step) }
+            guard let value = outcome.value else { continue }
+            if case .histogram(let histogram) = value {
+                // An operand may repeat one histogram at many steps, but each result has buckets of its own.
+                listSize += histogram.listSize(after: builder.histograms.last ?? nil)
+                try listMemory.cover(listSize)
+            }
+            builder.append(value, at: step)
         }
         return builder
     }

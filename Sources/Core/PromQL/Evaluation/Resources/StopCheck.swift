@@ -1,3 +1,5 @@
+internal import MetricsModel
+
 /// Checks at intervals whether an evaluation has to stop.
 ///
 /// The interval is measured in processed samples. A sample takes 1 to 100 ns, so there are at most a few tens of
@@ -28,6 +30,13 @@ struct StopCheck {
     mutating func count(_ samples: Int) throws(EvaluationError) {
         left &-= samples
         if left < 0 { try ask() }
+    }
+
+    /// Counts the work on one sample, which for a histogram grows with its buckets.
+    @inline(__always)
+    mutating func count(_ sample: SampleValue) throws(EvaluationError) {
+        guard case .histogram(let histogram) = sample else { return try count(1) }
+        try count(Self.histogramWeight + histogram.budget)
     }
 
     @inline(never)

@@ -87,8 +87,9 @@ final class GrowthShape: Sendable {
     func compute(
         _ values: UnsafeBufferPointer<Double>,
         _ resets: inout ResetCursor?,
-        into column: StepColumn
-    ) {
+        into column: StepColumn,
+        _ stopCheck: inout StopCheck
+    ) throws(EvaluationError) {
         precondition(values.count == timestamps.count, "\(values.count), \(timestamps.count)")
         let results = column.values
         let isCounter = resets != nil
@@ -96,7 +97,7 @@ final class GrowthShape: Sendable {
         let hasResets = !cursor.isEmpty
         var first = -1
         var last = -1
-        steps.withUnsafeBufferPointer { steps in
+        try steps.withUnsafeBufferPointer { (steps) throws(EvaluationError) in
             for index in steps.indices {
                 let step = steps[index]
                 guard step.first < step.last else {
@@ -106,6 +107,8 @@ final class GrowthShape: Sendable {
                 let start = values[Int(step.first)]
                 var growth = values[Int(step.last)] - start
                 if hasResets {
+                    // Each sample of the window may be a reset.
+                    try stopCheck.count(Int(step.last - step.first))
                     cursor.add(in: Int(step.first)..<Int(step.last) + 1, of: values, to: &growth)
                 }
                 if isCounter, Extrapolation.mayReachZero(growth, from: start) {

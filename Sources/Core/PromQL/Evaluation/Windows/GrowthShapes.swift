@@ -94,7 +94,7 @@ final class GrowthShapes: Sendable {
         }
         memory.remainingWastedReads += 1
         try memory.stopCheck.count(memory.samples.values.count)
-        compute(found.shape, memory.samples.values, found.inside, memory)
+        try compute(found.shape, memory.samples.values, found.inside, memory)
         return found.shape.processed
     }
 
@@ -105,7 +105,10 @@ final class GrowthShapes: Sendable {
     ///
     /// - Parameter samples: Floats without staleness markers.
     /// - Returns: The number of samples in all windows; nil if no shape is available for the timestamps.
-    func compute(_ samples: SampleColumns, _ memory: EvaluationMemory) -> Int? {
+    func compute(
+        _ samples: SampleColumns,
+        _ memory: EvaluationMemory
+    ) throws(EvaluationError) -> Int? {
         let inside = inside(samples.timestamps)
         guard inside.count > 1, inside.count < Int(Int32.max) else { return nil }
         let shape = samples.timestamps.withUnsafeBufferPointer {
@@ -113,7 +116,7 @@ final class GrowthShapes: Sendable {
         }
         guard let shape else { return nil }
         keep(shape, inside, memory.encodedTimes)
-        compute(shape, samples.values, inside, memory)
+        try compute(shape, samples.values, inside, memory)
         return shape.processed
     }
 
@@ -122,17 +125,17 @@ final class GrowthShapes: Sendable {
         _ values: [Double],
         _ inside: Range<Int>,
         _ memory: EvaluationMemory
-    ) {
+    ) throws(EvaluationError) {
         var resets: ResetCursor?
         if isCounter {
             // Move the cursor out of `memory`, so that its array has a single owner and is not copied on write.
             resets = memory.resets
             memory.resets = ResetCursor()
         }
-        values.withUnsafeBufferPointer { values in
+        try values.withUnsafeBufferPointer { (values) throws(EvaluationError) in
             let values = UnsafeBufferPointer(rebasing: values[inside])
             resets?.find(in: values)
-            shape.compute(values, &resets, into: memory.column)
+            try shape.compute(values, &resets, into: memory.column, &memory.stopCheck)
         }
         if let resets { memory.resets = resets }
     }

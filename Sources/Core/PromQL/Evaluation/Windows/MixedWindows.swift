@@ -72,9 +72,9 @@ struct MixedWindows {
                     floatRange.count + histogramRange.count * StopCheck.histogramWeight
                 )
                 memory.samplesProcessed += floatRange.count + own.omittedCount + inside.pairCount
-                for index in histogramRange {
-                    memory.samplesProcessed += samples.histograms.values[index].budget
-                }
+                let size = histogramRange.reduce(0) { $0 + samples.histograms.values[$1].budget }
+                try memory.stopCheck.count(size)
+                memory.samplesProcessed += size
                 if let value = value(window, memory) { memory.column.append(value, at: step) }
             }
             if hasSamples { try function.checkParameters(memory) }

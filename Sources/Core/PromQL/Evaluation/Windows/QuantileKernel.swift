@@ -4,8 +4,8 @@
 /// because they are contiguous in memory. For windows of up to a few tens of thousands of samples, this is faster than
 /// sorting each window.
 ///
-/// If a window shares few samples with the previous window, or is the only window of an instant query, the kernel finds
-/// the quantile by quickselect instead of sorting.
+/// If a window differs much from the previous window, or is the only window of an instant query, the kernel finds the
+/// quantile by quickselect instead of sorting.
 struct QuantileKernel: WindowKernel {
     /// The quantile at each step.
     let quantiles: [Double]
@@ -15,6 +15,9 @@ struct QuantileKernel: WindowKernel {
     /// Whether `values` is sorted: ascending, NaN first, and equal values such as 0 and -0 in order of time.
     private var isSorted = false
     private var held = 0..<0
+
+    /// The most insertions and removals for one step; each takes time in proportion to the size of the window.
+    private static let maximumChanges = 128
 
     init(quantiles: [Double]) {
         self.quantiles = quantiles
@@ -32,7 +35,8 @@ struct QuantileKernel: WindowKernel {
     mutating func value(_ window: Window) -> Double {
         let wanted = window.indexes
         let common = wanted.clamped(to: held)
-        let isSliding = common.count * 2 >= wanted.count
+        let changes = held.count + wanted.count - 2 * common.count
+        let isSliding = common.count * 2 >= wanted.count && changes <= Self.maximumChanges
         if isSliding, isSorted {
             for index in held.lowerBound..<common.lowerBound { remove(series.values[index]) }
             for index in common.upperBound..<wanted.upperBound { insert(series.values[index]) }

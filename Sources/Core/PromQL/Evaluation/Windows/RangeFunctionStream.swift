@@ -157,7 +157,7 @@ final class RangeFunctionStream: ElementStream {
                 }
             }
         }
-        if let processed = shapes?.compute(memory.samples, memory) { return processed }
+        if let processed = try shapes?.compute(memory.samples, memory) { return processed }
         return try memory.samples.withFloats { (series) throws(EvaluationError) in
             try runner.run(series, input.windows, memory)
         }

@@ -18,6 +18,11 @@ struct SenderGrowth {
 
     func run(_ senders: [Int], _ memory: EvaluationMemory) throws(EvaluationError) {
         let steps = 0..<input.windows.grid.count
+        let sumMemory = ReusedMemory(memory.account)
+        defer { extendLifetime(sumMemory) }
+        // Each step has a sum and two times.
+        var size = steps.count * (MemoryLayout<SampleValue?>.stride + 16)
+        try sumMemory.cover(size)
         let newest = try newestTimes(of: senders, memory)
         var sums = [SampleValue?](repeating: nil, count: steps.count)
         var mixed: Set<Int> = []
@@ -31,7 +36,11 @@ struct SenderGrowth {
                     || window.isReplaced(bySenderBornAt: birth, before: time)
                 if growth.hasStopped, isInstant { continue }
                 guard let value = try growth.value(at: step, memory) else { continue }
+                size -= sums[step]?.listSize ?? 0
                 sums[step] = if let sum = sums[step] { sum.adding(delta: value) } else { value }
+                size += sums[step]?.listSize ?? 0
+                try sumMemory.cover(size)
+                try memory.stopCheck.count(value)
                 if sums[step] == nil { mixed.insert(step) }
             }
             memory.countSteps(in: input.windows)
@@ -83,5 +92,12 @@ struct SenderGrowth {
             samples: memory.samples,
             name: name
         )
+    }
+}
+
+extension SampleValue {
+    /// The size in bytes of a histogram's buckets; 0 for a float.
+    fileprivate var listSize: Int {
+        if case .histogram(let histogram) = self { histogram.listSize } else { 0 }
     }
 }
