@@ -151,10 +151,12 @@ import TextFormats
         )
     }
 
-    @Test func `tags times fields stay within the limit of a request`() throws {
-        let line =
-            "m,t=\(String(repeating: "x", count: 2000)) "
-            + (0..<1000).map { "f\($0)=1" }.joined(separator: ",")
+    /// The fields are different series, or they are all refused because they clash with an earlier sample.
+    @Test(arguments: [false, true])
+    func `tags times fields stay within the limit of a request`(clashes: Bool) throws {
+        let start = "m,t=\(String(repeating: "x", count: 2000)) "
+        let fields = (0..<1000).map { "f\(clashes ? 0 : $0)=1" }.joined(separator: ",")
+        let line = "\(start)f0=1 1700000000000000001\n\(start)\(fields) 1700000000000000002"
         var limits = WriteRequestLimits()
         limits.maximumKeyBytes = 1 << 20
         #expect(

@@ -117,7 +117,7 @@ extension DecodedSeries {
         )
     }
 
-    private func check(
+    package func check(
         _ limits: WriteRequestLimits,
         addingKeySize keySize: Int,
         samples: Int

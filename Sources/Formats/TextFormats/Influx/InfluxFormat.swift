@@ -111,6 +111,7 @@ package final class InfluxFormat: WriteFormat {
         var (name, key): ([UInt8], [UInt8]) = ([], [])
         var strings: SkippedStrings?
         var clashes = MillisecondClashes()
+        var refusedKeySize = 0
         while !cursor.isAtEnd {
             let start = cursor
             do throws(LineFault) {
@@ -151,6 +152,9 @@ package final class InfluxFormat: WriteFormat {
                         && clashes.note(key: $0, time: time, timestampText: parser.timestampText)
                 }
                 guard !isClash else {
+                    // Keys of refused samples count too, because building them takes the same time.
+                    refusedKeySize += key.count
+                    try series.check(limits, addingKeySize: refusedKeySize, samples: 0)
                     series.refuse(
                         samples: 1,
                         because:
