@@ -184,6 +184,19 @@ import Testing
         )
     }
 
+    @Test(arguments: [(100, 0), (2000, 1)])
+    func `a histogram is omitted if its buckets would repeat megabytes of labels`(
+        boundCount: Int,
+        omitted: Int
+    ) {
+        var custom = Histogram(schema: Histogram.customSchema)
+        custom.customBounds = (0..<boundCount).map(Double.init)
+        let labels: Labels = ["__name__": "h", "a": String(repeating: "x", count: 3000)]
+        var text = ExpositionText(ExpositionFormat(accept: []))
+        text.add(NewestSample(labels: labels, timestamp: 5, value: .histogram(custom)))
+        #expect(text.omittedCount == omitted && (text.bytes.readableBytes == 0) == (omitted == 1))
+    }
+
     @Test func `an omitted native histogram is a warning`() async throws {
         try await TestNode().serve { client async throws in
             var request = WireWriter()

@@ -7,7 +7,7 @@ internal import TextFormats
 /// Writes samples in the text format of Prometheus, or in that of OpenMetrics.
 ///
 /// Native histograms with custom bounds are written as classic histograms. Other native histograms are omitted, as in
-/// Prometheus.
+/// Prometheus, and so are those whose classic form would be huge.
 struct ExpositionText: ExpositionWriter {
     var bytes = ByteBuffer()
     private(set) var omittedCount = 0
@@ -18,6 +18,9 @@ struct ExpositionText: ExpositionWriter {
     ///
     /// A histogram's `# TYPE` line covers the metrics that have its name plus `_bucket`, `_count` or `_sum`.
     private var histograms: [String] = []
+
+    /// The maximum size in bytes of a classic histogram's labels, which are repeated for each bucket.
+    private static let maximumRepeatedSize = 4 << 20
 
     init(_ format: ExpositionFormat) { self.format = format }
 
@@ -30,7 +33,9 @@ struct ExpositionText: ExpositionWriter {
         case .float(let value):
             begin(name, isOpenMetrics ? "unknown" : "untyped")
             line(name, sample, value)
-        case .histogram(let histogram) where histogram.usesCustomBounds:
+        case .histogram(let histogram)
+        where histogram.usesCustomBounds
+            && histogram.customBounds.count * sample.labels.key.count <= Self.maximumRepeatedSize:
             begin(name, "histogram")
             if histograms.last.map({ ByteString($0) }) != metric { histograms.append(name) }
             for (bound, count) in histogram.cumulativeCounts {
