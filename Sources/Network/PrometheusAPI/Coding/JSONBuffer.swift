@@ -10,6 +10,8 @@ package struct JSONBuffer {
     /// Callers charge only for the unescaped strings, but escaping can make a string six times as long. The value is
     /// nil once a charge has been refused.
     private var escapeSize: Int? = 0
+    /// The number of bytes that escaping may still add; it keeps the text below the 4 GiB that a `ByteBuffer` can hold.
+    var escapeRoom = 1 << 30
 
     private static let escapeStep = 256 << 10
 
@@ -44,7 +46,11 @@ package struct JSONBuffer {
             let quoted = String(decoding: text, as: UTF8.self).jsonQuoted(escaping: Self.isUnsafe)
             let size = before + quoted.utf8.count - text.count - 2
             escapeSize = size
-            if size >= Self.escapeStep {
+            escapeRoom -= size - before
+            if escapeRoom < 0 {
+                escapeSize = nil
+                RequestMemory.current?.refuseText()
+            } else if size >= Self.escapeStep {
                 escapeSize = RequestMemory.current?.takeForText(size) == false ? nil : 0
             }
             bytes.writeString(quoted)
@@ -164,14 +170,14 @@ package struct JSONBuffer {
     /// Writes an array, calling `write` for each element.
     package mutating func list<Element>(
         _ elements: some Sequence<Element>,
-        _ write: (inout JSONBuffer, Element) -> Void
-    ) {
+        _ write: (inout JSONBuffer, Element) throws -> Void
+    ) rethrows {
         raw("[")
         var isFirst = true
         for element in elements {
             if !isFirst { raw(",") }
             isFirst = false
-            write(&self, element)
+            try write(&self, element)
         }
         raw("]")
     }

@@ -82,7 +82,8 @@ enum ResultJSON {
         let histograms = series.histograms
         if !histograms.isEmpty {
             json.raw(",\"histograms\":")
-            json.list(histograms.timestamps.indices) {
+            try json.list(histograms.timestamps.indices) {
+                try check()
                 point(histograms.timestamps[$1], histograms.values[$1], &$0)
             }
         }

@@ -20,7 +20,7 @@ final class RequestMemory: Sendable {
     private let parsed = Mutex<MemoryAccount?>(nil)
     private let hasSpool = Atomic(false)
     private let textClaim = Mutex<MemoryClaim?>(nil)
-    private let textRefusal = Mutex<MemoryShortage?>(nil)
+    private let textRefusal = Mutex<(any Error)?>(nil)
 
     init(of tenant: TenantID = .anonymous, in ledger: MemoryLedger = MemoryLedger()) {
         self.tenant = tenant
@@ -65,7 +65,13 @@ final class RequestMemory: Sendable {
         }
     }
 
-    func checkText() throws(MemoryShortage) {
+    /// Records that a writer has omitted the rest of a body that does not fit a buffer; ``checkText()`` then throws.
+    func refuseText() {
+        let error = APIError(.execution, "the response is too large; ask for fewer series")
+        textRefusal.withLock { $0 = error }
+    }
+
+    func checkText() throws {
         if let refusal = textRefusal.withLock({ $0 }) { throw refusal }
     }
 

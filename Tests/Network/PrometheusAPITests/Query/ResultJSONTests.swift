@@ -120,6 +120,25 @@ import Testing
         #expect(asked == 4)
     }
 
+    @Test func `writing can be stopped between the histograms of a series`() throws {
+        var histograms = HistogramColumns()
+        for time in 0..<10 as Range<Int64> {
+            histograms.append(timestamp: time, value: Histogram(), start: 0)
+        }
+        let series = QueryResult.ResultSeries(
+            labels: ["__name__": "h"],
+            timestamps: [],
+            values: [],
+            histograms: histograms
+        )
+        var asked = 0
+        _ = try ResultJSON.write(QueryResult(value: .matrix([series])), limit: 0, statistics: .none)
+        {
+            asked += 1
+        }
+        #expect(asked == 11)
+    }
+
     /// The text after the key `resultType`.
     private static func answer(_ value: QueryResult.Value) throws -> String {
         let result = QueryResult(

@@ -87,6 +87,21 @@ import Testing
         }
     }
 
+    @Test func `a response whose escapes do not fit into a buffer is refused whole`() async throws {
+        let route = Route([.get], ["/r"], for: .tenant, "Answers.", answers: [:]) { _, _ in
+            var json = JSONBuffer()
+            json.escapeRoom = 10_000
+            json.list(0..<200) { json, _ in json.string(String(repeating: "<", count: 1000)) }
+            #expect(json.bytes.readableBytes < 20_000)
+            return .json(json)
+        }
+        try await Client.serve([route], resources: TenantResources(ledger: ledger)) {
+            client async throws in
+            let answer = try await client.get("/r")
+            #expect(answer.status == 422 && answer.body.contains("too large"))
+        }
+    }
+
     @Test func `operators see who holds the memory, the largest tenant first`() async throws {
         ledger.add(5, of: .anonymous, for: .caches)
         ledger.add(7, of: try TenantID("b"), for: .rules)
