@@ -169,7 +169,13 @@ package struct SeriesReader: Sendable {
                     try read.running.giveWay()
                     try loaded.read(entry.index, into: &samples)
                     samples.keep(read.range)
-                    if !samples.isEmpty { try take(entry.labels, samples) }
+                    guard !samples.isEmpty else { continue }
+                    // The receiver encodes the whole series, so that the samples are in memory twice.
+                    let lists = samples.histograms.values.reduce(0) { $0 + $1.listSize }
+                    let size = 2 * (16 * samples.timestamps.count + lists)
+                    try memory.charge(size)
+                    defer { memory.release(size) }
+                    try take(entry.labels, samples)
                 }
             }
             withExtendedLifetime(memory) {}

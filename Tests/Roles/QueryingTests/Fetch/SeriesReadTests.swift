@@ -76,6 +76,27 @@ import Testing
         #expect(querier.gate.ledger.peak(of: .queries) < 15_000_000)
     }
 
+    @Test func `a series stays charged while its receiver encodes it`() async throws {
+        let times = (0..<100_000).map { Int64($0) }
+        let store = MemoryStore()
+        let samples = SampleColumns(timestamps: times, values: times.map { _ in 1 })
+        try store.add(number: 0, [(["__name__": "long"] as Labels, samples)])
+        let querier = Querier(
+            settings: QueryingSettings(),
+            directory: StreamingDirectory(ingesters: ["a", "b", "c"].map { .init($0, []) }),
+            store: store,
+            workers: InlineWorkers()
+        )
+        let charged = Mutex(0)
+        _ = try await querier.seriesReader.readSeries(of: TenantSet(tenant), matching: [], in: .all)
+        {
+            MemoryFile()
+        } _: { _, _ in
+            charged.withLock { $0 = querier.chargedSize }
+        }
+        #expect(charged.withLock { $0 } >= 2 * 16 * times.count)
+    }
+
     /// Each source has some of the samples, and everything is read in small parts.
     @Test(arguments: Effort.seeds(1...60 as ClosedRange<UInt64>))
     func `all samples are read once, in the order of labels`(number: UInt64) async throws {
