@@ -112,6 +112,24 @@ import Testing
         #expect(ledger.size(of: .rules) == size && ledger.peak(of: .rules) <= 30_000)
     }
 
+    @Test(arguments: [(1, true), (2000, false)])
+    func `the name of a recording rule is charged for each series before it is added`(
+        size: Int,
+        fits: Bool
+    ) async throws {
+        let name = String(repeating: "r", count: size)
+        let ledger = MemoryLedger()
+        ledger.setLimit(30_000, for: .rules)
+        var state = GroupState()
+        try await Tenant(seriesCount: 20).evaluate(
+            [Rule(kind: .recording, name: name, expression: "m")],
+            &state,
+            memory: ledger.claim(of: .anonymous, for: .rules)
+        )
+        #expect(state.rules[0].lastError.contains("30000 bytes for") != fits)
+        #expect(state.rules[0].written.count == (fits ? 20 : 0))
+    }
+
     @Test func `large texts are summed over a group, and ordinary rules go on`() async throws {
         let large = TemplateLimitTests.large + "{{ $x }}"
         let errors = try await Tenant(seriesCount: 10)

@@ -68,6 +68,9 @@ extension RuleEvaluation {
             )
         }
         try room.check(elements.count * LargeTexts.excess(ofRecording: rule))
+        // Each series gets the rule's name and labels in addition to its own.
+        let added = elements.count * rule.recordedLabels(of: .empty).key.count
+        try room.memory.cover(RuleMemory.size(ofRecorded: elements.lazy.map(\.labels)) + 2 * added)
         var seen: Set<Labels> = []
         var series: [SampledSeries] = []
         for element in elements {

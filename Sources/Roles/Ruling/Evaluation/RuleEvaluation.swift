@@ -51,9 +51,6 @@ struct RuleEvaluation {
             )
             switch rule.kind {
             case .recording:
-                try room.memory.cover(
-                    RuleMemory.size(ofRecorded: result.elements.lazy.map(\.labels))
-                )
                 state.lastError = try await record(result.elements, &state)
             case .alerting:
                 state.lastError = try await raise(result.elements, isFirst: isFirst, &state)
