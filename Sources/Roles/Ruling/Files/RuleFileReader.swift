@@ -10,6 +10,8 @@ struct RuleFileReader {
     static let maximumInheritedSize = 64 << 20
     /// The bytes that a copy of a label takes in addition to its name and value.
     private static let labelOverhead = 64
+    /// The size in bytes of a parsed expression, with its regular expressions, above which it is charged.
+    private static let usualExpressionSize = 256 << 10
 
     /// The group fields of Mimir, Thanos and `cortextool` that Engram ignores, each with the reason.
     private static let unusedFields: [ByteString: String] = [
@@ -29,9 +31,11 @@ struct RuleFileReader {
     var entryCount = 0
     /// The memory size in bytes of the objectives read so far; their generated rules are far larger than their text.
     var objectivesSize = 0
-    /// Called with the size in bytes of each objective before the next one is built; returns false to stop building.
+    /// Called with the size in bytes of each objective and of each costly expression; returns false to stop building.
     var charge: (Int) -> Bool = { _ in true }
     private var inheritedSize = 0
+    /// Whether `charge` has refused an expression, after which no more expressions are parsed.
+    private var isOutOfMemory = false
 
     init(features: LanguageFeatures) { self.features = features }
 
@@ -240,8 +244,16 @@ struct RuleFileReader {
             report("field 'expr' must be set in rule", at: source?.node ?? node)
             return nil
         }
-        do throws(ParseError) {
-            return try PromQL.Parser.parse(source.text, features: features).description
+        guard !isOutOfMemory else { return nil }
+        let memory = MemoryAccount(name: "expression", limit: .max)
+        let control = EvaluationControl(memory: memory, stopReason: { nil })
+        do {
+            let parsed = try PromQL.Parser.parse(source.text, features: features, control: control)
+            // A few characters can take megabytes and many milliseconds to compile. The charge bounds the total of both.
+            isOutOfMemory = memory.current > Self.usualExpressionSize && !charge(memory.current)
+            guard isOutOfMemory else { return parsed.description }
+            report("the expressions up to here take more memory than the tenant has left", at: node)
+            return nil
         } catch {
             report("could not parse expression: \(error)", at: source.node)
             return nil

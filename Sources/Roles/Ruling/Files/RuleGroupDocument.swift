@@ -43,8 +43,13 @@ package struct RuleGroupDocument: Sendable {
         try self.init(try Self.root(of: yaml, Self.limits), features)
     }
 
-    private init(_ source: YAMLNode, _ features: LanguageFeatures) throws(RuleFileError) {
+    private init(
+        _ source: YAMLNode,
+        _ features: LanguageFeatures,
+        charge: @escaping (Int) -> Bool = { _ in true }
+    ) throws(RuleFileError) {
         var reader = RuleFileReader(features: features)
+        reader.charge = charge
         self.init(reader.group(GroupForm.adapted(source)), from: source)
         warnings = try reader.finish()
         guard !group.rules.isEmpty else {
@@ -60,8 +65,8 @@ package struct RuleGroupDocument: Sendable {
 
     /// Reads the body of a request: one group or objective, or a file with objectives.
     ///
-    /// - Parameter charge: Called with the memory size in bytes of each objective of a file; returns false to refuse
-    ///   the file.
+    /// - Parameter charge: Called with the memory size in bytes of each objective of a file, and of each costly
+    ///   expression; returns false to refuse the body.
     package static func posted(
         _ yaml: String,
         charge: @escaping (Int) -> Bool = { _ in true }
@@ -70,7 +75,7 @@ package struct RuleGroupDocument: Sendable {
         guard roots.contains(where: RuleFileReader.hasObjectives) else {
             let document =
                 roots.count == 1
-                ? try RuleGroupDocument(roots[0], .all)
+                ? try RuleGroupDocument(roots[0], .all, charge: charge)
                 : try RuleGroupDocument(yaml: yaml, features: .all)
             return ([document], document.warnings)
         }

@@ -66,10 +66,13 @@ final class ObjectiveRules: Sendable {
 }
 
 extension RuleGroup {
-    /// The selectors of the stored series that an evaluation reads.
-    var selectors: [[LabelMatcher]] {
-        rules.filter { objectiveRules?.shortcuts[bytesOf: $0.expression] == nil }.flatMap(
-            \.selectors
-        ) + (objective?.indicator.selectors ?? [])
+    /// The metrics that an evaluation selects by name.
+    var selectedMetrics: Set<ByteString> {
+        var metrics = Set((objective?.indicator.selectors ?? []).compactMap(\.metric))
+        // Only the names are kept, because the regular expressions of all rules together may be very large.
+        for rule in rules where objectiveRules?.shortcuts[bytesOf: rule.expression] == nil {
+            metrics.formUnion(rule.selectors.compactMap(\.metric))
+        }
+        return metrics
     }
 }

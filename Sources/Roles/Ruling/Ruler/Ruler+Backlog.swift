@@ -57,7 +57,7 @@ extension Ruler {
 
     /// The earliest next evaluation time of the groups whose recordings a group reads; nil if there are none.
     private func recordedUntil(for due: DueGroup, at now: Int64) async -> Int64? {
-        let metrics = Set(due.group.selectors.compactMap(\.metric))
+        let metrics = due.group.selectedMetrics
         let (groups, areOwn) = queue.withLock { queue in
             let groups = queue.recorders(of: metrics, readBy: due.key)
             return (groups, groups.allSatisfy { queue.entries[$0] != nil })
