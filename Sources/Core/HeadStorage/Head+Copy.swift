@@ -130,10 +130,10 @@ extension Head {
         let labelPositions: UnsafeRawBufferPointer
         /// How many of the series' closed chunks are copied.
         var chunkCount = 0
-        /// The samples that are in no closed chunk, encoded as chunks for the copy.
+        /// The chunks that are encoded just for the copy.
         ///
-        /// These are the out-of-order samples, the series' ``OtherSamples``, and the open float chunk if it has a start
-        /// timestamp.
+        /// They hold the out-of-order samples, the series' ``OtherSamples``, and the open float chunk if it has a start
+        /// timestamp. An open chunk without a start timestamp is copied separately.
         var others: [EncodedChunk] = []
         /// The encoded newest sample if it is a histogram; otherwise empty.
         var newestHistogram: [UInt8] = []

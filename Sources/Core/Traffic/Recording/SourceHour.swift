@@ -6,9 +6,9 @@ struct SourceHour: Sendable {
     let end: Int64
     /// The recorded number of source samples (``Recording/hoursName``); 0 if the hour is not recorded.
     let mark: Double
-    /// The summary of the series that were counted when the hour was first recorded.
+    /// The highest hash and a checksum of the series that were counted when the hour was first recorded.
     ///
-    /// Its checksum is unknown if the hour was recorded again with a different set of series.
+    /// If the hour was recorded again with different series, the checksum has a value that matches no set of series.
     let recordedSeries: SeriesSummary?
     private(set) var sampleCount = 0.0
     /// The summary of the series that currently have samples in this hour.

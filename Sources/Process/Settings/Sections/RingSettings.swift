@@ -38,7 +38,7 @@ package struct RingSettings: Sendable, Equatable {
             for: [.ingester, .querier],
             """
             The availability zone of this process. The replicas of a series go to ingesters in different zones. A \
-            querier fetches samples from the ingesters of its own zone, and only checksums from those of other zones.
+            querier prefers to fetch samples from its own zone, and normally fetches only checksums from other zones.
             """
         ),
         ConfigurationKey(

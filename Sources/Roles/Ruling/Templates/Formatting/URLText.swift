@@ -1,4 +1,4 @@
-/// Links to the page of a query.
+/// Builds the link to an expression's graph or table for alerts and templates, and extracts the path of a URL.
 enum URLText {
     /// The path and query string of a link to the page that shows an expression, without scheme and host.
     static func graph(_ expression: String, asTable: Bool) -> String {
