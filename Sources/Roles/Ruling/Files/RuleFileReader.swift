@@ -10,8 +10,12 @@ struct RuleFileReader {
     static let maximumInheritedSize = 64 << 20
     /// The bytes that a copy of a label takes in addition to its name and value.
     private static let labelOverhead = 64
-    /// The size in bytes of a parsed expression, with its regular expressions, above which it is charged.
+    /// The size in bytes of a parsed expression, with its regular expressions, above which it counts as costly.
     private static let usualExpressionSize = 256 << 10
+    /// The maximum total size in bytes of costly expressions.
+    ///
+    /// It bounds the time for compiling, because a few characters can take megabytes and many milliseconds.
+    private static let maximumCostlySize = 128 << 20
 
     /// The group fields of Mimir, Thanos and `cortextool` that Engram ignores, each with the reason.
     private static let unusedFields: [ByteString: String] = [
@@ -31,11 +35,12 @@ struct RuleFileReader {
     var entryCount = 0
     /// The memory size in bytes of the objectives read so far; their generated rules are far larger than their text.
     var objectivesSize = 0
-    /// Called with the size in bytes of each objective and of each costly expression; returns false to stop building.
+    /// Called with the size in bytes of each objective before the next one is built; returns false to stop building.
     var charge: (Int) -> Bool = { _ in true }
+    /// Whether ``maximumCostlySize`` applies; it does not apply to stored groups and to the files of operators.
+    var limitsExpressions = false
     private var inheritedSize = 0
-    /// Whether `charge` has refused an expression, after which no more expressions are parsed.
-    private var isOutOfMemory = false
+    private var costlySize = 0
 
     init(features: LanguageFeatures) { self.features = features }
 
@@ -244,15 +249,20 @@ struct RuleFileReader {
             report("field 'expr' must be set in rule", at: source?.node ?? node)
             return nil
         }
-        guard !isOutOfMemory else { return nil }
+        guard costlySize <= Self.maximumCostlySize else { return nil }
         let memory = MemoryAccount(name: "expression", limit: .max)
         let control = EvaluationControl(memory: memory, stopReason: { nil })
         do {
             let parsed = try PromQL.Parser.parse(source.text, features: features, control: control)
-            // A few characters can take megabytes and many milliseconds to compile. The charge bounds the total of both.
-            isOutOfMemory = memory.current > Self.usualExpressionSize && !charge(memory.current)
-            guard isOutOfMemory else { return parsed.description }
-            report("the expressions up to here take more memory than the tenant has left", at: node)
+            if limitsExpressions, memory.current > Self.usualExpressionSize {
+                costlySize += memory.current
+            }
+            guard costlySize > Self.maximumCostlySize else { return parsed.description }
+            report(
+                "the large expressions up to here take more than 128 MiB when compiled; "
+                    + "use fewer or simpler regular expressions",
+                at: source.node
+            )
             return nil
         } catch {
             report("could not parse expression: \(error)", at: source.node)

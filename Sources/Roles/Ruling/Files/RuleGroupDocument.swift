@@ -46,10 +46,10 @@ package struct RuleGroupDocument: Sendable {
     private init(
         _ source: YAMLNode,
         _ features: LanguageFeatures,
-        charge: @escaping (Int) -> Bool = { _ in true }
+        isPosted: Bool = false
     ) throws(RuleFileError) {
         var reader = RuleFileReader(features: features)
-        reader.charge = charge
+        reader.limitsExpressions = isPosted
         self.init(reader.group(GroupForm.adapted(source)), from: source)
         warnings = try reader.finish()
         guard !group.rules.isEmpty else {
@@ -65,22 +65,21 @@ package struct RuleGroupDocument: Sendable {
 
     /// Reads the body of a request: one group or objective, or a file with objectives.
     ///
-    /// - Parameter charge: Called with the memory size in bytes of each objective of a file, and of each costly
-    ///   expression; returns false to refuse the body.
+    /// - Parameter charge: Called with the memory size in bytes of each objective of a file; returns false to refuse
+    ///   the file.
     package static func posted(
         _ yaml: String,
         charge: @escaping (Int) -> Bool = { _ in true }
     ) throws(RuleFileError) -> (documents: [RuleGroupDocument], warnings: [RuleProblem]) {
         let roots = (try? YAMLReader.documents(in: yaml, limits: limits)) ?? []
         guard roots.contains(where: RuleFileReader.hasObjectives) else {
-            let document =
-                roots.count == 1
-                ? try RuleGroupDocument(roots[0], .all, charge: charge)
-                : try RuleGroupDocument(yaml: yaml, features: .all)
+            let source = roots.count == 1 ? roots[0] : try root(of: yaml, limits)
+            let document = try RuleGroupDocument(source, .all, isPosted: true)
             return ([document], document.warnings)
         }
         var reader = RuleFileReader(features: .all)
         reader.charge = charge
+        reader.limitsExpressions = true
         let documents = reader.parts(in: roots).flatMap(\.documents).filter {
             !$0.group.rules.isEmpty
         }

@@ -111,22 +111,6 @@ import Traffic
         #expect(charges == 2)
     }
 
-    @Test(arguments: [(#"\pL{100}"#, 3), ("5..|[a-z]+", 0)])
-    func `costly regular expressions of a posted group are charged until it is refused`(
-        pattern: String,
-        chargeCount: Int
-    ) {
-        let rule = "- record: r\n  expr: 'a{b=~`\(pattern)`}'\n"
-        var charges = 0
-        let posted = try? RuleGroupDocument.posted(
-            "name: g\nrules:\n" + String(repeating: rule, count: 100)
-        ) { _ in
-            charges += 1
-            return charges < 3
-        }
-        #expect(charges == chargeCount && (posted == nil) == (chargeCount > 0))
-    }
-
     @Test(arguments: ["pod", "team"])
     func `a label that replaces one of the budgets gets a warning`(name: String) throws {
         let yaml = "{name: o, target: 99.9, total: a, bad: b, by: [pod], labels: {\(name): x}}"
