@@ -166,10 +166,12 @@ nightly: ## all tiers with Ceph, and all long runs; PARTS='simulation fuzzing' r
 example: dependencies ## build and run Examples/Thermometer against a git URL of the last commit
 	@scripts/run-example
 
-fuzz: system-dependencies ## random queries and damaged bytes from SEED=7, for SECONDS=600 in each test
-	swift build -c release --build-tests -Xswiftc -enable-testing -j $(JOBS) --scratch-path .build-fuzz
+# An optimised build of all tests would take longer than the fuzzing, so Package.swift omits the other test targets.
+fuzz: export ENGRAM_TEST_TARGETS := FuzzTests QueryFuzzingTests DifferentialTests
+fuzz: system-dependencies ## random queries and damaged bytes from SEED=7, for SECONDS=600 in each test; takes FILTER
+	swift build -c release --product engramPackageTests -Xswiftc -enable-testing -j $(JOBS) --scratch-path .build-fuzz
 	ENGRAM_FUZZ_SECONDS=$(SECONDS_OF_FUZZ) ENGRAM_FUZZ_SEED=$(SEED) \
-		$(RUN_LONG_TESTS) --build .build-fuzz/release '^(Fuzz|QueryFuzzing|Differential)Tests\.'
+		$(RUN_LONG_TESTS) --build .build-fuzz/release -- "$$FILTER"
 
 chaos: system-dependencies build build-tests ## break a cluster under load for MINUTES=10, from SEED=7
 	ENGRAM_BIN_DIR=$(CURDIR)/.build/release ENGRAM_CHAOS_MINUTES=$(MINUTES) ENGRAM_CHAOS_SEED=$(SEED) \

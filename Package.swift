@@ -650,6 +650,11 @@ let nightly = layer("Nightly") {
     tests("PlantedBugTests", ["ClusterSimulation"])
 }
 
+/// The names of the only test targets to build, if `make fuzz` has set them.
+let selectedTests = Context.environment["ENGRAM_TEST_TARGETS"]?.split(separator: " ").map(
+    String.init
+)
+
 let package = Package(
     name: "engram",
     products: [
@@ -704,7 +709,7 @@ let package = Package(
     targets: [
         cLibraries, core, formats, cluster, runtime, roles, storage, network, process, tools,
         executables, fixtures, support, crossLayer, system, nightly,
-    ].flatMap { $0 },
+    ].flatMap { $0 }.filter { !$0.isTest || selectedTests?.contains($0.name) ?? true },
     swiftLanguageModes: [.v6],
     cxxLanguageStandard: .cxx17
 )

@@ -1,5 +1,6 @@
 """Finds the test targets, and selects those of a run."""
 
+import os
 import re
 import subprocess
 from dataclasses import dataclass
@@ -25,12 +26,16 @@ class Target:
 
 
 def discover(options: Options) -> list[Target]:
-    """All targets. The built tests and the folders must agree, or some tests would never run."""
+    """All targets, or those that ENGRAM_TEST_TARGETS names.
+
+    The built tests and the folders must agree, or some tests would never run.
+    """
     tests = built_tests(options)
+    only = os.environ.get("ENGRAM_TEST_TARGETS", "").split()
     targets = [
         Target(folder.name, tier_of(folder), size, tests.pop(folder.name, []))
         for folder in sorted(options.package.glob("Tests/*/*Tests"))
-        if (size := source_size(folder))
+        if (not only or folder.name in only) and (size := source_size(folder))
     ]
     if tests:
         raise SelectionError(f"the tests of {', '.join(tests)} belong to no tier: they are not in Tests/*/*Tests")

@@ -49,10 +49,11 @@ final class FakePackage {
     }
 
     /// Runs `scripts/run-tests` with one process at a time.
-    func run(_ arguments: String..., isCI: Bool = false) throws -> Run {
+    func run(_ arguments: String..., isCI: Bool = false, targets: String = "") throws -> Run {
         try write("", to: "starts")
         let command = [
             "CI=\(isCI ? "true" : "")", "TMPDIR=\(folder.path)",
+            "ENGRAM_TEST_TARGETS=\(targets)",
             "bash", "-c", #""$@" 2>&1; echo $?"#, "-", Checkout.file("scripts/run-tests").path,
             "--package", folder.path, "--jobs", "1",
         ]

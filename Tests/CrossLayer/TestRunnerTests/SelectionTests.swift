@@ -62,4 +62,15 @@ import Testing
         #expect(run.status == 1)
         #expect(run.verdict?.contains("no test of ForgottenTests is built") == true)
     }
+
+    @Test(arguments: [("ATests", 0), ("ATests ForgottenTests", 1)])
+    func `only the named targets of a partial build must be built`(
+        targets: String,
+        status: Int
+    ) throws {
+        let package = try FakePackage()
+        try package.add("ATests")
+        try package.write(" ", to: "Tests/Core/ForgottenTests/A.swift")
+        #expect(try package.run(targets: targets).status == status)
+    }
 }
