@@ -10,21 +10,47 @@ package struct JSONBuffer {
     /// Callers charge only for the unescaped strings, but escaping can make a string six times as long. The value is
     /// nil once a charge has been refused.
     private var escapeSize: Int? = 0
-    /// The number of bytes that escaping may still add; it keeps the text below the 4 GiB that a `ByteBuffer` can hold.
-    var escapeRoom = 1 << 30
+    /// The maximum size of the text in bytes; the default leaves a margin below the 4 GiB at which a `ByteBuffer` traps.
+    var maximumSize = 4_000_000_000
+    private var isTooLarge = false
 
     private static let escapeStep = 256 << 10
 
+    /// - Parameter capacity: The expected size of the text in bytes; at most 1 GiB is allocated in advance.
     package init(capacity: Int = 1024) {
-        bytes = ByteBufferAllocator().buffer(capacity: capacity)
+        bytes = ByteBufferAllocator().buffer(capacity: min(capacity, 1 << 30))
+    }
+
+    /// Returns the text for a response.
+    ///
+    /// - Throws: ``APIError`` if the text has exceeded ``maximumSize``.
+    func completeBytes() throws(APIError) -> ByteBuffer {
+        guard isTooLarge else { return bytes }
+        throw APIError(
+            .execution,
+            "the response has more than \(maximumSize) bytes; ask for fewer series"
+        )
+    }
+
+    /// Discards the text if `size` more bytes would exceed ``maximumSize``.
+    ///
+    /// Numbers and single bytes skip this check. They are short, and the comma or bracket after them is checked.
+    private mutating func makeRoom(for size: Int) {
+        guard bytes.writerIndex + size > maximumSize else { return }
+        isTooLarge = true
+        bytes.clear()
     }
 
     package mutating func raw(_ text: StaticString) {
+        makeRoom(for: text.utf8CodeUnitCount)
         bytes.writeStaticString(text)
     }
 
     /// Appends text that is already valid JSON.
-    package mutating func raw(json text: String) { bytes.writeString(text) }
+    package mutating func raw(json text: String) {
+        makeRoom(for: text.utf8.count)
+        bytes.writeString(text)
+    }
 
     package mutating func raw(ascii byte: UInt8) { bytes.writeInteger(byte) }
 
@@ -39,6 +65,7 @@ package struct JSONBuffer {
     /// UTF-8 become U+FFFD.
     package mutating func string(_ text: UnsafeBufferPointer<UInt8>) {
         if PlainText.isPlain(text) {
+            makeRoom(for: text.count + 2)
             bytes.writeWithUnsafeMutableBytes(minimumWritableBytes: text.count + 2) {
                 PlainText.quote(text, to: $0)
             }
@@ -46,14 +73,10 @@ package struct JSONBuffer {
             let quoted = String(decoding: text, as: UTF8.self).jsonQuoted(escaping: Self.isUnsafe)
             let size = before + quoted.utf8.count - text.count - 2
             escapeSize = size
-            escapeRoom -= size - before
-            if escapeRoom < 0 {
-                escapeSize = nil
-                RequestMemory.current?.refuseText()
-            } else if size >= Self.escapeStep {
+            if size >= Self.escapeStep {
                 escapeSize = RequestMemory.current?.takeForText(size) == false ? nil : 0
             }
-            bytes.writeString(quoted)
+            raw(json: quoted)
         }
     }
 
@@ -68,6 +91,7 @@ package struct JSONBuffer {
         // Reserve the size of the series key plus two braces. Without escapes, a label takes at most as many bytes in
         // JSON as in the series key.
         let size = labels.key.count + 2
+        makeRoom(for: size)
         let written = bytes.writeWithUnsafeMutableBytes(minimumWritableBytes: size) {
             PlainText.write(labels, to: $0)
         }

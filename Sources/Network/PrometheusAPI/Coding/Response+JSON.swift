@@ -4,11 +4,15 @@ internal import NIOCore
 
 extension Response {
     static func json(_ json: JSONBuffer, status: HTTPResponse.Status = .ok) -> Response {
-        Response(
-            status: status,
-            headers: [.contentType: "application/json"],
-            body: ResponseBody(byteBuffer: json.bytes)
-        )
+        do {
+            return Response(
+                status: status,
+                headers: [.contentType: "application/json"],
+                body: ResponseBody(byteBuffer: try json.completeBytes())
+            )
+        } catch {
+            return error.response()
+        }
     }
 
     static func text(

@@ -62,7 +62,7 @@ package struct QueryAPI: Sendable {
     ) async throws -> Response {
         try await answer(request, context) { _, context, parameters in
             AnswerText(
-                bytes: try await handler(context, parameters).bytes,
+                bytes: try await handler(context, parameters).completeBytes(),
                 type: "application/json"
             )
         }

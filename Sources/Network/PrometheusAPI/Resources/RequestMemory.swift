@@ -65,12 +65,6 @@ final class RequestMemory: Sendable {
         }
     }
 
-    /// Records that a writer has omitted the rest of a body that does not fit a buffer; ``checkText()`` then throws.
-    func refuseText() {
-        let error = APIError(.execution, "the response is too large; ask for fewer series")
-        textRefusal.withLock { $0 = error }
-    }
-
     func checkText() throws {
         if let refusal = textRefusal.withLock({ $0 }) { throw refusal }
     }

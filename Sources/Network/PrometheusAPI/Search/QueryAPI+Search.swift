@@ -88,7 +88,7 @@ extension QueryAPI {
                 if wantsMetadata, !shown.isEmpty {
                     metadata = try await self.metadata(of: tenants, in: request.range)
                 }
-                return SearchJSON.write(
+                return try SearchJSON.write(
                     shown,
                     of: request,
                     key: name == "label_values" ? "value" : "name",
@@ -119,7 +119,7 @@ private enum SearchJSON {
         metadata: [ByteString: MetricMetadata],
         hasMore: Bool,
         warnings: [String]
-    ) -> AnswerText {
+    ) throws -> AnswerText {
         var json = JSONBuffer()
         var rest = results
         // Write the first line even if there are no results.
@@ -144,7 +144,10 @@ private enum SearchJSON {
         json.boolean(hasMore)
         ResultJSON.notes("warnings", warnings, &json)
         json.raw("}\n")
-        return AnswerText(bytes: json.bytes, type: "application/x-ndjson; charset=utf-8")
+        return AnswerText(
+            bytes: try json.completeBytes(),
+            type: "application/x-ndjson; charset=utf-8"
+        )
     }
 
     private static func write(_ entry: MetricMetadata, to json: inout JSONBuffer) {

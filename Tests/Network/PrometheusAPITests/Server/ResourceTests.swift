@@ -87,19 +87,35 @@ import Testing
         }
     }
 
-    @Test func `a response whose escapes do not fit into a buffer is refused whole`() async throws {
+    @Test(arguments: ["escapes", "strings", "labels", "numbers", "points"])
+    func `a response that does not fit into a buffer is refused whole`(content: String) async throws
+    {
         let route = Route([.get], ["/r"], for: .tenant, "Answers.", answers: [:]) { _, _ in
             var json = JSONBuffer()
-            json.escapeRoom = 10_000
-            json.list(0..<200) { json, _ in json.string(String(repeating: "<", count: 1000)) }
-            #expect(json.bytes.readableBytes < 20_000)
+            json.maximumSize = 10_000
+            json.list(0..<5000) { json, _ in
+                switch content {
+                case "escapes": json.string("<<")
+                case "strings": json.string("xx")
+                case "labels": json.labels(Labels([("a", "b")]))
+                case "numbers": json.value(100)
+                default: json.points([1, 2], [3, 4])
+                }
+                #expect(json.bytes.readableBytes < 10_100)
+            }
             return .json(json)
         }
         try await Client.serve([route], resources: TenantResources(ledger: ledger)) {
             client async throws in
             let answer = try await client.get("/r")
-            #expect(answer.status == 422 && answer.body.contains("too large"))
+            #expect(answer.status == 422 && answer.body.contains("more than 10000 bytes"))
         }
+    }
+
+    @Test func `an estimate above 4 GiB is not allocated`() throws {
+        var json = JSONBuffer(capacity: 5 << 30)
+        json.raw("[]")
+        #expect(String(buffer: try json.completeBytes()) == "[]")
     }
 
     @Test func `operators see who holds the memory, the largest tenant first`() async throws {
