@@ -111,8 +111,11 @@ struct APIError: Error {
     }
 
     private init(shortage: MemoryShortage) {
-        // If the tenant's queries alone exceed the memory limit, a retry cannot help, so do not answer 429.
-        let isHopeless = shortage.use == .queries && shortage.refusal == .limit
+        // A retry cannot help if the tenant's queries alone exceed the memory limit, or if one response exceeds the
+        // limit on disk, so do not answer 429.
+        let isHopeless =
+            shortage.refusal == .limit
+            && (shortage.use == .queries || shortage.use == .spool && !shortage.mayFitAlone)
         self.init(
             isHopeless ? .execution : .tooManyRequests,
             "\(shortage); ask for less, or for less at the same time"

@@ -64,7 +64,7 @@ import Testing
         ledger.setLimit(2_000_000, for: .spool)
         try await serve { client async throws in
             let answer = try await client.post("/r?size=3000000", "")
-            #expect(answer.status == 429 && answer.body.contains("responses on disk"))
+            #expect(answer.status == 422 && answer.body.contains("responses on disk"))
         }
         #expect(ledger.peak(of: .spool) <= 2_000_000 && ledger.size(of: .spool) == 0)
     }
