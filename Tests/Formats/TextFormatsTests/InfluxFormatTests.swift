@@ -151,6 +151,18 @@ import TextFormats
         )
     }
 
+    @Test func `a clash does not count towards the series of a request`() throws {
+        var limits = WriteRequestLimits()
+        limits.maximumSeries = 1
+        let text = "m v=1 1700000000000000001\nm v=2 1700000000000000002"
+        let reading = try Reading(
+            Array(text.utf8),
+            InfluxFormat(precision: nil, now: 0),
+            limits: limits
+        )
+        #expect(reading.values == [1] && reading.refusedCount == 1)
+    }
+
     /// The fields are different series, or they are all refused because they clash with an earlier sample.
     @Test(arguments: [false, true])
     func `tags times fields stay within the limit of a request`(clashes: Bool) throws {

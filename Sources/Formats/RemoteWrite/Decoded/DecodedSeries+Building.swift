@@ -117,7 +117,7 @@ extension DecodedSeries {
         )
     }
 
-    package func check(
+    private func check(
         _ limits: WriteRequestLimits,
         addingKeySize keySize: Int,
         samples: Int
@@ -128,12 +128,17 @@ extension DecodedSeries {
             problem = .tooManySeries(limit: limits.maximumSeries)
         } else if samples > limits.maximumSamples - sampleCount {
             problem = .tooManySamples(limit: limits.maximumSamples)
-        } else if keySize > limits.maximumKeyBytes - sideSize {
-            problem = .keysTooLarge(limit: limits.maximumKeyBytes)
         } else {
-            return
+            return try checkKeys(limits, adding: keySize)
         }
         throw .tooLarge(problem.description)
+    }
+
+    /// Throws if `size` more bytes of series keys would exceed the limit of a request.
+    package func checkKeys(_ limits: WriteRequestLimits, adding size: Int) throws(WriteRequestError)
+    {
+        guard size > limits.maximumKeyBytes - sideSize else { return }
+        throw .tooLarge(WireError.Problem.keysTooLarge(limit: limits.maximumKeyBytes).description)
     }
 }
 

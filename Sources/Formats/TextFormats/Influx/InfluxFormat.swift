@@ -154,7 +154,7 @@ package final class InfluxFormat: WriteFormat {
                 guard !isClash else {
                     // Keys of refused samples count too, because building them takes the same time.
                     refusedKeySize += key.count
-                    try series.check(limits, addingKeySize: refusedKeySize, samples: 0)
+                    try series.checkKeys(limits, adding: refusedKeySize)
                     series.refuse(
                         samples: 1,
                         because:
