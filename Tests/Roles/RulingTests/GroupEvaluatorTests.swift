@@ -652,7 +652,8 @@ import Testing
         var bench = try Bench(up: "0x9", "  - {alert: A, expr: up == 0}\n")
         bench.group.limit = 1
         #expect(try await bench.evaluate(0).count == 1)
-        bench.group.rules[0].expression = "label_replace(up, 'n', '1', 'x', '') or up"
+        let expression = "label_replace(up, 'n', '1', 'x', '') or up"
+        bench.group.rules[0] = Rule(kind: .alerting, name: "A", expression: expression)
         #expect(try await bench.evaluate(2).isEmpty)
         #expect(bench.state.rules[0].lastError == "exceeded limit of 1 with 2 alerts")
         #expect(bench.state.rules[0].alerts.active.count == 1)

@@ -88,6 +88,22 @@ import Testing
         )
     }
 
+    @Test(arguments: [
+        ("vector(1)", false, []), ("{job='a'}", true, []), ("{__name__=~'a|b'} + c", true, ["c"]),
+        ("rate(a[5m]) / max_over_time(b{c=~'d.*'}[1h:]) or a", true, ["a", "b"]),
+    ])
+    func `a rule knows its metrics from the time when it is read`(
+        expression: String,
+        hasSelectors: Bool,
+        metrics: [ByteString]
+    ) throws {
+        let yaml = "name: g\nrules:\n- record: r\n  expr: \"\(expression)\""
+        let read = try RuleGroupDocument(yaml: yaml).group.rules[0]
+        for rule in [read, Rule(kind: .recording, name: "r", expression: expression)] {
+            #expect(rule.hasSelectors == hasSelectors && rule.selectedMetrics == Set(metrics))
+        }
+    }
+
     @Test func `large texts are summed over the alerts of a rule`() async throws {
         let rule = try alert(TemplateLimitTests.large + "{{ $x }}")
         #expect(try await Tenant(seriesCount: 10).errors(rule) == [""])

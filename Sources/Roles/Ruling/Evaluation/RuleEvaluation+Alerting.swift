@@ -21,7 +21,7 @@ extension RuleEvaluation {
         // Evaluate the rule again before changing its alerts. The first query may have read a recorded series while it
         // still had a gap from an outage, and the recording rule may have filled that gap since.
         if isChanging, hold == nil, let mayLack = options.mayLackRecording,
-            rule.selectors.compactMap(\.metric).contains(where: mayLack)
+            rule.selectedMetrics.contains(where: mayLack)
         {
             drafts = try await self.drafts(
                 try await result(of: rule.expression, at: sampleTime).elements

@@ -51,7 +51,8 @@ extension RuleEvaluation {
         // Stop waiting after `maximumRecordingGap`. Allow one more interval, because the wait cannot begin before the
         // first evaluation after `gapSearchStart`.
         guard let mayLackRecording = options.mayLackRecording,
-            gapSearchStart > sampleTime - interval - Self.maximumRecordingGap
+            gapSearchStart > sampleTime - interval - Self.maximumRecordingGap,
+            rule.selectedMetrics.contains(where: mayLackRecording)
         else { return nil }
         for selector in rule.selectors {
             guard let name = selector.metric, mayLackRecording(name),

@@ -46,7 +46,7 @@ struct RuleEvaluation {
                 result.warning ?? (rule.kind == .recording ? result.recordingWarning : nil)
             state.note(
                 missingSeries: result.elements.isEmpty && result.samplesRead == 0
-                    && !rule.selectors.isEmpty,
+                    && rule.hasSelectors,
                 at: slot
             )
             switch rule.kind {

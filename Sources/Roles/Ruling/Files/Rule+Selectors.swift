@@ -3,16 +3,9 @@ internal import PromQL
 
 extension Rule {
     /// The matchers of each selector in the expression; none if the expression is not valid.
-    var selectors: [[LabelMatcher]] {
-        guard let parsed,
-            let plan = try? QueryPlan(
-                expression: parsed,
-                text: expression,
-                parameters: QueryParameters(time: 0)
-            )
-        else { return [] }
-        return plan.selectors.map(\.matchers)
-    }
+    ///
+    /// Each call parses the expression and compiles its regular expressions.
+    var selectors: [[LabelMatcher]] { Self.selectors(of: parsed) }
 
     /// Whether the rule must be evaluated with instant queries, because a range query could give different results.
     ///
@@ -23,7 +16,16 @@ extension Rule {
     /// evaluation.
     package var hasRecordableResult: Bool { [.vector, .scalar].contains(parsed?.valueType) }
 
-    private var parsed: Expression? { try? Parser.parse(expression, features: .all) }
+    private var parsed: Expression? { Self.parse(expression) }
+
+    static func parse(_ text: String) -> Expression? { try? Parser.parse(text, features: .all) }
+
+    static func selectors(of expression: Expression?) -> [[LabelMatcher]] {
+        guard let expression,
+            let plan = try? QueryPlan(expression: expression, parameters: QueryParameters(time: 0))
+        else { return [] }
+        return plan.selectors.map(\.matchers)
+    }
 }
 
 extension [LabelMatcher] {

@@ -1,4 +1,5 @@
 package import MetricsModel
+package import PromQL
 package import Traffic
 
 /// A recording or alerting rule.
@@ -26,7 +27,11 @@ package struct Rule: Sendable {
     /// The name of the alert, or of the series that is written.
     package var name: String
     /// The expression in its canonical form.
-    package var expression: String
+    package let expression: String
+    /// Whether the expression selects any series.
+    let hasSelectors: Bool
+    /// The metrics that the expression selects by name.
+    let selectedMetrics: Set<ByteString>
     /// How long an alert is pending before it fires (`for`), in milliseconds.
     package var pendingTime: Int64
     /// How long an alert keeps firing after its condition has ended (`keep_firing_for`), in milliseconds.
@@ -36,10 +41,12 @@ package struct Rule: Sendable {
     /// Sorted by name.
     package var annotations: [Field]
 
+    /// - Parameter parsed: The syntax tree of `expression`, if the caller has it already.
     package init(
         kind: Kind,
         name: String,
         expression: String,
+        parsed: Expression? = nil,
         pendingTime: Int64 = 0,
         keepFiringTime: Int64 = 0,
         labels: [Field] = [],
@@ -48,6 +55,10 @@ package struct Rule: Sendable {
         self.kind = kind
         self.name = name
         self.expression = expression
+        // Only the names are kept, because the compiled regular expressions of all rules together may be very large.
+        let selectors = Self.selectors(of: parsed ?? Self.parse(expression))
+        hasSelectors = !selectors.isEmpty
+        selectedMetrics = Set(selectors.compactMap(\.metric))
         self.pendingTime = pendingTime
         self.keepFiringTime = keepFiringTime
         self.labels = labels

@@ -207,7 +207,8 @@ struct RuleFileReader {
         return Rule(
             kind: isAlert ? .alerting : .recording,
             name: name,
-            expression: expression,
+            expression: expression.description,
+            parsed: expression,
             pendingTime: source.pendingTime,
             keepFiringTime: source.keepFiringTime,
             labels: (source.labels + others).sorted { ByteString($0.name) < ByteString($1.name) },
@@ -240,11 +241,10 @@ struct RuleFileReader {
         }
     }
 
-    /// The canonical text of an expression.
     private mutating func expression(
         _ source: (text: String, node: YAMLNode)?,
         at node: YAMLNode
-    ) -> String? {
+    ) -> Expression? {
         guard let source, !source.text.isEmpty else {
             report("field 'expr' must be set in rule", at: source?.node ?? node)
             return nil
@@ -257,7 +257,7 @@ struct RuleFileReader {
             if limitsExpressions, memory.current > Self.usualExpressionSize {
                 costlySize += memory.current
             }
-            guard costlySize > Self.maximumCostlySize else { return parsed.description }
+            guard costlySize > Self.maximumCostlySize else { return parsed }
             report(
                 "the large expressions up to here take more than 128 MiB when compiled; "
                     + "use fewer or simpler regular expressions",

@@ -69,9 +69,8 @@ extension RuleGroup {
     /// The metrics that an evaluation selects by name.
     var selectedMetrics: Set<ByteString> {
         var metrics = Set((objective?.indicator.selectors ?? []).compactMap(\.metric))
-        // Only the names are kept, because the regular expressions of all rules together may be very large.
         for rule in rules where objectiveRules?.shortcuts[bytesOf: rule.expression] == nil {
-            metrics.formUnion(rule.selectors.compactMap(\.metric))
+            metrics.formUnion(rule.selectedMetrics)
         }
         return metrics
     }
