@@ -146,27 +146,6 @@ import Testing
         #expect(state.rules[0].written.count == (fits ? 20 : 0))
     }
 
-    @Test(arguments: [
-        (#"\pL{100}"#, 300, false), (#"\pL{100}"#, 3, true), ("5..|[a-z]+", 300, true),
-    ])
-    func `a posted group is refused once its regular expressions are too large together`(
-        pattern: String,
-        count: Int,
-        isAccepted: Bool
-    ) {
-        let rule = "- record: r\n  expr: 'a{b=~`\(pattern)`}'\n"
-        var reasons: [String] = []
-        do {
-            _ = try RuleGroupDocument.posted(
-                "name: g\nrules:\n" + String(repeating: rule, count: count)
-            )
-        } catch {
-            reasons = error.problems.map(\.reason)
-        }
-        #expect(reasons.count == (isAccepted ? 0 : 1))
-        #expect(reasons.allSatisfy { $0.contains("more than 128 MiB") })
-    }
-
     @Test func `large texts are summed over a group, and ordinary rules go on`() async throws {
         let large = TemplateLimitTests.large + "{{ $x }}"
         let errors = try await Tenant(seriesCount: 10)

@@ -8,6 +8,8 @@ internal import Scheduling
 enum RuleBody {
     /// The maximum number of bytes of a body.
     static let maximumSize = 4 << 20
+    /// The time after which the parsing of a body is stopped; ordinary rules of the maximum size need about a second.
+    static let timeLimit = Duration.seconds(10)
 
     static func text(of request: Request, _ context: APIContext) async throws -> String {
         guard
@@ -29,17 +31,29 @@ enum RuleBody {
 
     static func parse(
         _ yaml: String,
-        _ context: APIContext
+        _ memory: RequestMemory,
+        within limit: Duration = timeLimit
     ) throws -> (documents: [RuleGroupDocument], warnings: [RuleProblem]) {
+        let deadline = ContinuousClock.now + limit
         var shortage: (any Error)?
         do throws(RuleFileError) {
             return try RuleGroupDocument.posted(yaml) { size in
-                do { try context.memory.take(size, for: .requests) } catch { shortage = error }
+                do { try memory.take(size, for: .requests) } catch { shortage = error }
                 return shortage == nil
+            } hasToStop: {
+                Task.isCancelled || ContinuousClock.now >= deadline
             }
         } catch {
-            throw shortage
-                ?? APIError(.badData, error.problems.map(\.description).joined(separator: ", "))
+            if let shortage { throw shortage }
+            try Task.checkCancellation()
+            guard ContinuousClock.now < deadline else {
+                throw APIError(
+                    .badData,
+                    "checking the rules takes more than \(limit.components.seconds) seconds; "
+                        + "send fewer rules in one request, or use simpler regular expressions"
+                )
+            }
+            throw APIError(.badData, error.problems.map(\.description).joined(separator: ", "))
         }
     }
 }

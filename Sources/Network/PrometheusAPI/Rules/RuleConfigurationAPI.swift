@@ -266,7 +266,7 @@ package struct RuleConfigurationAPI: Sendable {
 
     /// Stores all rule groups in `yaml`, or none if any of them is refused.
     private func put(_ yaml: String, in namespace: String, _ call: Call) async throws -> Response {
-        let (documents, warnings) = try RuleBody.parse(yaml, call.context)
+        let (documents, warnings) = try RuleBody.parse(yaml, call.context.memory)
         let (limits, inFolder) = (limits.limits(for: call.tenant), folderGroups(call.tenant))
         var texts: [RuleGroupKey: String] = [:]
         for document in documents {

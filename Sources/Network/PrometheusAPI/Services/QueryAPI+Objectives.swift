@@ -111,7 +111,7 @@ extension QueryAPI {
         guard yaml.utf8.count <= maximumPreviewSize else {
             throw APIError.badParameter("preview", "it has more than \(maximumPreviewSize) bytes")
         }
-        let (documents, warnings) = try RuleBody.parse(yaml, context)
+        let (documents, warnings) = try RuleBody.parse(yaml, context.memory)
         guard documents.count == 1, let objective = documents[0].group.objective else {
             throw APIError.badParameter("preview", "it must be one objective")
         }

@@ -10,12 +10,6 @@ struct RuleFileReader {
     static let maximumInheritedSize = 64 << 20
     /// The bytes that a copy of a label takes in addition to its name and value.
     private static let labelOverhead = 64
-    /// The size in bytes of a parsed expression, with its regular expressions, above which it counts as costly.
-    private static let usualExpressionSize = 256 << 10
-    /// The maximum total size in bytes of costly expressions.
-    ///
-    /// It bounds the time for compiling, because a few characters can take megabytes and many milliseconds.
-    private static let maximumCostlySize = 128 << 20
 
     /// The group fields of Mimir, Thanos and `cortextool` that Engram ignores, each with the reason.
     private static let unusedFields: [ByteString: String] = [
@@ -37,10 +31,9 @@ struct RuleFileReader {
     var objectivesSize = 0
     /// Called with the size in bytes of each objective before the next one is built; returns false to stop building.
     var charge: (Int) -> Bool = { _ in true }
-    /// Whether ``maximumCostlySize`` applies; it does not apply to stored groups and to the files of operators.
-    var limitsExpressions = false
+    /// Returns true once the reader must compile no more regular expressions, and so has to refuse the file.
+    var hasToStop: @Sendable () -> Bool = { false }
     private var inheritedSize = 0
-    private var costlySize = 0
 
     init(features: LanguageFeatures) { self.features = features }
 
@@ -59,6 +52,16 @@ struct RuleFileReader {
         first
             + (count > first.count
                 ? [RuleProblem(reason: "and \(count - first.count) more \(noun)")] : [])
+    }
+
+    /// Whether the reader has to skip an objective; if so, a problem is reported, so that the file is refused.
+    ///
+    /// The size of a text does not bound the time for reading it, because a regular expression of a few characters can
+    /// take many milliseconds to compile.
+    mutating func stops(at node: YAMLNode) -> Bool {
+        guard hasToStop() else { return false }
+        report("reading was stopped", at: node)
+        return true
     }
 
     // MARK: Groups
@@ -249,21 +252,9 @@ struct RuleFileReader {
             report("field 'expr' must be set in rule", at: source?.node ?? node)
             return nil
         }
-        guard costlySize <= Self.maximumCostlySize else { return nil }
-        let memory = MemoryAccount(name: "expression", limit: .max)
-        let control = EvaluationControl(memory: memory, stopReason: { nil })
+        let control = EvaluationControl(isCancelled: hasToStop)
         do {
-            let parsed = try PromQL.Parser.parse(source.text, features: features, control: control)
-            if limitsExpressions, memory.current > Self.usualExpressionSize {
-                costlySize += memory.current
-            }
-            guard costlySize > Self.maximumCostlySize else { return parsed }
-            report(
-                "the large expressions up to here take more than 128 MiB when compiled; "
-                    + "use fewer or simpler regular expressions",
-                at: source.node
-            )
-            return nil
+            return try PromQL.Parser.parse(source.text, features: features, control: control)
         } catch {
             report("could not parse expression: \(error)", at: source.node)
             return nil

@@ -46,10 +46,10 @@ package struct RuleGroupDocument: Sendable {
     private init(
         _ source: YAMLNode,
         _ features: LanguageFeatures,
-        isPosted: Bool = false
+        hasToStop: @escaping @Sendable () -> Bool = { false }
     ) throws(RuleFileError) {
         var reader = RuleFileReader(features: features)
-        reader.limitsExpressions = isPosted
+        reader.hasToStop = hasToStop
         self.init(reader.group(GroupForm.adapted(source)), from: source)
         warnings = try reader.finish()
         guard !group.rules.isEmpty else {
@@ -65,21 +65,24 @@ package struct RuleGroupDocument: Sendable {
 
     /// Reads the body of a request: one group or objective, or a file with objectives.
     ///
-    /// - Parameter charge: Called with the memory size in bytes of each objective of a file; returns false to refuse
-    ///   the file.
+    /// - Parameters:
+    ///   - charge: Called with the memory size in bytes of each objective of a file; returns false to refuse the file.
+    ///   - hasToStop: Called before each objective, and before each regular expression of a rule; returns true to refuse
+    ///     the body.
     package static func posted(
         _ yaml: String,
-        charge: @escaping (Int) -> Bool = { _ in true }
+        charge: @escaping (Int) -> Bool = { _ in true },
+        hasToStop: @escaping @Sendable () -> Bool = { false }
     ) throws(RuleFileError) -> (documents: [RuleGroupDocument], warnings: [RuleProblem]) {
         let roots = (try? YAMLReader.documents(in: yaml, limits: limits)) ?? []
         guard roots.contains(where: RuleFileReader.hasObjectives) else {
             let source = roots.count == 1 ? roots[0] : try root(of: yaml, limits)
-            let document = try RuleGroupDocument(source, .all, isPosted: true)
+            let document = try RuleGroupDocument(source, .all, hasToStop: hasToStop)
             return ([document], document.warnings)
         }
         var reader = RuleFileReader(features: .all)
         reader.charge = charge
-        reader.limitsExpressions = true
+        reader.hasToStop = hasToStop
         let documents = reader.parts(in: roots).flatMap(\.documents).filter {
             !$0.group.rules.isEmpty
         }

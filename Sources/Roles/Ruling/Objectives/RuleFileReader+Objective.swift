@@ -8,7 +8,9 @@ extension RuleFileReader {
     /// The group that evaluates an objective.
     mutating func group(ofObjective node: YAMLNode) -> RuleGroup {
         let (name, before) = (text(node.section("name"), "name"), problemCount)
-        guard objectivesSize <= Self.maximumInheritedSize else { return RuleGroup(name: name) }
+        guard objectivesSize <= Self.maximumInheritedSize, !stops(at: node) else {
+            return RuleGroup(name: name)
+        }
         place = "objective \(Self.quote(name))"
         defer { place = "" }
         _ = entries(of: node, "an objective", Set(ObjectiveForm.fields))

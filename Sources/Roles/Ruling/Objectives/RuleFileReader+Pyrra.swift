@@ -26,6 +26,7 @@ extension RuleFileReader {
         ]
 
     mutating func objective(ofPyrra node: YAMLNode) -> YAMLNode? {
+        guard !stops(at: node) else { return nil }
         let (spec, metadata, before) = (
             node.section("spec"), node.section("metadata"), problemCount
         )
