@@ -43,6 +43,8 @@ final class TenantHead: Sendable {
         var pendingCuts: [UInt64] = []
         /// For each cut, when this ingester stored its own share of it, in milliseconds since the Unix epoch.
         var sharedCuts: [UInt64: Int64] = [:]
+        /// The progress of each cut that needs more than one turn of a flush.
+        var cutProgress: [UInt64: CutProgress] = [:]
         /// Blocks that were sent for pending cuts, and may have been committed although no confirmation arrived.
         ///
         /// The ingester stores their series again, because it has no copy of these blocks that it could restore after a

@@ -40,33 +40,59 @@ final class CutPublisher: Sendable {
         case missing
     }
 
-    /// Stores series of a cut in one or more blocks for each window.
+    /// How a tenant's turn in a flush has ended.
+    enum Turn {
+        /// Everything that is due has been stored.
+        case ended
+        /// Further windows are due, and wait for the next turn.
+        case paused
+    }
+
+    /// The maximum number of windows of a cut that one turn stores.
+    ///
+    /// With the default settings, out-of-order samples reach back 13 windows, so only a backfill needs more turns.
+    static let windowsPerTurn = 16
+
+    /// Stores `part` of a cut for up to ``windowsPerTurn`` of its remaining windows, newest first.
+    ///
+    /// Each window gets one or more blocks.
     func publish(
         _ cut: UInt64,
         of tenant: TenantHead,
         _ part: Part,
         report: inout FlushReport
-    ) async throws {
+    ) async throws -> Turn {
+        let (all, progress) = tenant.state.withLock {
+            ($0.head.cutWindows(cut), $0.cutProgress[cut] ?? CutProgress())
+        }
+        let due = all.prefix { progress.lacks(part, of: $0) }
+        let windows = due.suffix(Self.windowsPerTurn)
         try await traced(.job("flush", of: tenant.tenant.name, isRare: true)) { span in
             let before = report
             try await settings.crashGuard.run("flush of tenant \(tenant.tenant)") {
-                try await publishWindows(cut, of: tenant, part, report: &report)
+                try await publish(cut, windows: windows, of: tenant, part, report: &report)
             }
             span?.set("engram.blocks", report.blocks - before.blocks)
             span?.set("engram.samples", report.samples - before.samples)
             if report.blocks > before.blocks { report.span = span }
         }
+        guard windows.count < due.count, let oldest = windows.first else { return .ended }
+        tenant.state.withLock {
+            $0.cutProgress[cut, default: CutProgress()].note(part, from: oldest)
+        }
+        return .paused
     }
 
-    private func publishWindows(
+    private func publish(
         _ cut: UInt64,
+        windows: ArraySlice<Int64>,
         of tenant: TenantHead,
         _ part: Part,
         report: inout FlushReport
     ) async throws {
         // Begin with the newest window, because ``Head/readCutSeries(_:window:at:count:size:)`` is fastest in that
         // order.
-        for window in tenant.state.withLock({ $0.head.cutWindows(cut) }).reversed() {
+        for window in windows.reversed() {
             let isStored: @Sendable (Fingerprint) -> Bool
             switch part {
             case .all: isStored = { _ in false }

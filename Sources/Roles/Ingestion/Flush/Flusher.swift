@@ -61,6 +61,19 @@ struct Flusher: Sendable {
         var heldUntil: Int64?
     }
 
+    /// A flush that has stored only some windows of a tenant so far.
+    private typealias Paused = (tenant: TenantHead, begun: Begun)
+
+    /// The tenants whose scheduled flush does not have to wait after a failure.
+    var readyTenants: [TenantHead] {
+        let now = now()
+        return heads.all.filter { $0.state.withLock { $0.backoff.isDue(at: now) } }
+    }
+
+    /// Flushes tenants in one pass, or in several if a tenant has samples in many windows.
+    ///
+    /// The gate is released between passes, so other flushes can run while years of one tenant's samples are stored.
+    ///
     /// - Parameters:
     ///   - tenants: The tenants to flush; nil for all.
     ///   - isUrgent: Whether to store everything now instead of waiting for other replicas.
@@ -69,49 +82,76 @@ struct Flusher: Sendable {
         isUrgent: Bool,
         before end: @Sendable (borrowing TenantHead.State, Int64) -> Int64?
     ) async -> FlushReport {
-        await gate.exclusively {
-            let began = ContinuousClock.now
-            var report = FlushReport()
-            var failuresInARow = 0
-            metrics.tenants.record(heads.unordered.count)
-            let tenants = Self.smallestFirst(tenants ?? heads.all)
-            var begun: [Begun] = []
-            for (index, tenant) in tenants.enumerated() {
-                if index == begun.count { begun.append(await begin(tenant, before: end)) }
-                do {
-                    try await complete(
-                        begun[index],
-                        of: tenant,
-                        isUrgent: isUrgent,
-                        report: &report
-                    )
-                    // This tenant's cut had to wait, because distributors could still withdraw samples. The cuts of the
-                    // remaining tenants probably have to wait too. The store has just proved to work, so cut all of
-                    // them at once and let their waits overlap.
-                    if begun[index].heldUntil != nil {
-                        for other in tenants[begun.count...] {
-                            begun.append(await begin(other, before: end))
-                        }
-                    }
-                    failuresInARow = 0
-                    tenant.state.withLock { $0.backoff.noteSuccess() }
-                } catch {
-                    metrics.flushFailures.increment()
-                    report.failures.append((tenant.tenant, String(describing: error)))
-                    tenant.state.withLock { $0.backoff.noteFailure(at: now(), cause: "\(error)") }
-                    guard case StoreError.unavailable = error else { continue }
-                    failuresInARow += 1
-                    if failuresInARow >= Self.patience { break }
-                }
+        var (report, duration) = (FlushReport(), Duration.zero)
+        var (tenants, paused) = (tenants, [Paused]())
+        while true {
+            await gate.exclusively {
+                let began = ContinuousClock.now
+                paused = await pass(
+                    over: tenants ?? heads.all,
+                    resuming: paused,
+                    isUrgent: isUrgent,
+                    before: end,
+                    report: &report
+                )
+                duration += ContinuousClock.now - began
             }
-            // Do not trim during the replay. The heads are incomplete, so they cannot tell which log segments they
-            // still need.
-            if journal.life.takesReads { await trimmer.trim() }
-            if report.blocks > 0 {
-                within(report.span) { metrics.countFlush(lasting: ContinuousClock.now - began) }
-            }
-            return report
+            // A scheduled flush returns after a failure, so that the failure is logged now; the next one resumes.
+            guard !paused.isEmpty, isUrgent || report.failures.isEmpty else { break }
+            // No other scheduled flush starts while this one runs. So the next pass also includes the other tenants,
+            // whose windows may have ended meanwhile.
+            let numbers = Set(paused.map(\.tenant.number))
+            tenants = isUrgent ? [] : readyTenants.filter { !numbers.contains($0.number) }
         }
+        if report.blocks > 0 { within(report.span) { metrics.countFlush(lasting: duration) } }
+        return report
+    }
+
+    /// Gives each tenant one turn, and returns the tenants that need another; the caller holds the gate.
+    private func pass(
+        over new: [TenantHead],
+        resuming earlier: [Paused],
+        isUrgent: Bool,
+        before end: @Sendable (borrowing TenantHead.State, Int64) -> Int64?,
+        report: inout FlushReport
+    ) async -> [Paused] {
+        metrics.tenants.record(heads.unordered.count)
+        let tenants = earlier.map(\.tenant) + Self.smallestFirst(new)
+        var (begun, paused) = (earlier.map(\.begun), [Paused]())
+        var failuresInARow = 0
+        for (index, tenant) in tenants.enumerated() {
+            if index == begun.count { begun.append(await begin(tenant, before: end)) }
+            do {
+                let turn = try await complete(
+                    begun[index],
+                    of: tenant,
+                    isUrgent: isUrgent,
+                    report: &report
+                )
+                // This tenant's cut had to wait, because distributors could still withdraw samples. The cuts of the
+                // remaining tenants probably have to wait too. The store has just proved to work, so cut all of them at
+                // once and let their waits overlap.
+                if begun[index].heldUntil.take() != nil {
+                    for other in tenants[begun.count...] {
+                        begun.append(await begin(other, before: end))
+                    }
+                }
+                if turn == .paused { paused.append((tenant, begun[index])) }
+                failuresInARow = 0
+                tenant.state.withLock { $0.backoff.noteSuccess() }
+            } catch {
+                metrics.flushFailures.increment()
+                report.failures.append((tenant.tenant, String(describing: error)))
+                tenant.state.withLock { $0.backoff.noteFailure(at: now(), cause: "\(error)") }
+                guard case StoreError.unavailable = error else { continue }
+                failuresInARow += 1
+                if failuresInARow >= Self.patience { break }
+            }
+        }
+        // Do not trim during the replay. The heads are incomplete, so they cannot tell which log segments they still
+        // need.
+        if journal.life.takesReads { await trimmer.trim() }
+        return paused
     }
 
     /// Sorts tenants by series count, so that a large tenant does not delay the flushes of the others.
@@ -165,14 +205,15 @@ struct Flusher: Sendable {
         of tenant: TenantHead,
         isUrgent: Bool,
         report: inout FlushReport
-    ) async throws {
+    ) async throws -> CutPublisher.Turn {
         let now = begun.time
         if let ticket = begun.ticket { try await journal.wait(for: ticket) }
         if let end = begun.heldUntil, case let left = end - settings.uptime(), left > 0 {
             await settings.pause(.milliseconds(left))
         }
         for cut in tenant.state.withLock({ $0.pendingCuts }) {
-            try await store(cut, of: tenant, isUrgent: isUrgent, report: &report)
+            let turn = try await store(cut, of: tenant, isUrgent: isUrgent, report: &report)
+            if turn == .paused { return turn }
         }
         await inSlices {
             tenant.state.withLock { $0.head.continueFinishing(limit: Self.seriesPerSlice) }
@@ -197,9 +238,11 @@ struct Flusher: Sendable {
                 min(now, state.arrivals.cutThrough)
             )
         }
-        guard heads.forgetIfEmpty(tenant) else { return }
-        metrics.forgetSeries(of: tenant.tenant)
-        trimmer.noteForgotten(tenant.tenant)
+        if heads.forgetIfEmpty(tenant) {
+            metrics.forgetSeries(of: tenant.tenant)
+            trimmer.noteForgotten(tenant.tenant)
+        }
+        return .ended
     }
 
     /// The arrival time before which all samples that the tenant has sent are stored in blocks.
@@ -228,28 +271,31 @@ struct Flusher: Sendable {
         of tenant: TenantHead,
         isUrgent: Bool,
         report: inout FlushReport
-    ) async throws {
+    ) async throws -> CutPublisher.Turn {
         tenant.state.withLock { $0.head.sealCut(cut) }
         let isReplayed = tenant.state.withLock { $0.replayedCuts.contains(cut) }
-        guard !isReplayed, let share = share() else {
-            try await publisher.publish(cut, of: tenant, .all, report: &report)
-            return await finish(cut, of: tenant)
-        }
-        let now = now()
-        let sharedAt = tenant.state.withLock { $0.sharedCuts[cut] }
-        if !isUrgent {
-            guard let sharedAt else {
+        let share = isReplayed ? nil : share()
+        if let share, !isUrgent {
+            let now = now()
+            guard let sharedAt = tenant.state.withLock({ $0.sharedCuts[cut] }) else {
                 let own = share.share(of: tenant.tenant)
-                try await publisher.publish(cut, of: tenant, .share(own), report: &report)
-                tenant.state.withLock { $0.sharedCuts[cut] = now }
-                return
+                let turn = try await publisher.publish(
+                    cut,
+                    of: tenant,
+                    .share(own),
+                    report: &report
+                )
+                if turn == .ended { tenant.state.withLock { $0.sharedCuts[cut] = now } }
+                return turn
             }
             // Wait until `replicaDelay` has passed. Stop waiting if the clock was set back, because the wait could then
             // be very long.
-            guard now >= sharedAt + settings.replicaDelay || now < sharedAt else { return }
+            guard now >= sharedAt + settings.replicaDelay || now < sharedAt else { return .ended }
         }
-        try await publisher.publish(cut, of: tenant, .missing, report: &report)
-        await finish(cut, of: tenant)
+        let part: CutPublisher.Part = share == nil ? .all : .missing
+        let turn = try await publisher.publish(cut, of: tenant, part, report: &report)
+        if turn == .ended { await finish(cut, of: tenant) }
+        return turn
     }
 
     /// Removes a cut from the head after all its samples are stored in blocks.
@@ -262,6 +308,7 @@ struct Flusher: Sendable {
             state.flushedAt = settings.uptime()
             state.pendingCuts.removeAll { $0 == cut }
             state.sharedCuts[cut] = nil
+            state.cutProgress[cut] = nil
             state.replayedCuts.remove(cut)
             if state.pendingCuts.isEmpty { state.unconfirmedBlocks = [] }
             _ = journal.note(LogRecordEncoder.cutFinished(tenant: tenant.tenant, id: cut))

@@ -8,9 +8,8 @@ extension Ingester {
     /// a while.
     public func flushDue() async -> FlushReport {
         guard life.takesReads else { return FlushReport() }
-        let now = now()
-        let due = heads.all.filter { $0.state.withLock { $0.backoff.isDue(at: now) } }
-        return await flusher.flush(due, isUrgent: false) { state, now in state.schedule.due(at: now)
+        return await flusher.flush(flusher.readyTenants, isUrgent: false) { state, now in
+            state.schedule.due(at: now)
         }
     }
 

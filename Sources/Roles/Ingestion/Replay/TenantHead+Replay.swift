@@ -17,6 +17,7 @@ extension TenantHead {
                 state.head.finishCut(id, removingSeriesIdleSince: .min)
                 state.pendingCuts.removeAll { $0 == id }
                 state.sharedCuts[id] = nil
+                state.cutProgress[id] = nil
             case .exemplars(_, let exemplars):
                 state.replay(exemplars, seed, segment: position.segment)
             case .metadata(_, let entries):

@@ -28,6 +28,23 @@ import WriteAheadLog
         }
     }
 
+    @Test(arguments: [1, 3])
+    func `a backfill that needs several turns is stored once`(runningCount: Int) async throws {
+        let cluster = Cluster(memberCount: 3)
+        let times = (0..<2 * CutPublisher.windowsPerTurn + 3).reversed().map {
+            Self.start - Int64($0) * Fixture.window
+        }
+        for series in 0..<20 {
+            try await cluster.write(series, times, to: cluster.replicas(of: series))
+        }
+        cluster.setClocks(Self.start + Fixture.window + Fixture.flushDelay)
+        let running = cluster.members.prefix(runningCount)
+        for member in running { _ = await member.ingester.flushDue() }
+        for member in running { #expect(await member.ingester.flushAll().failures.isEmpty) }
+        #expect(cluster.storedSampleCount == 20 * times.count)
+        #expect(try SampleSet.stored(in: cluster.store.blocks) == cluster.acknowledged)
+    }
+
     @Test func `the replicas of a tenant shard store each sample once`() async throws {
         let cluster = Cluster(memberCount: 7, shardSize: 4)
         for series in 0..<100 {
