@@ -49,6 +49,14 @@ public struct LoggedExemplar: Sendable, Equatable {
     public var series: Labels
     public var exemplar: Exemplar
 
+    /// The address of the series' key, which the exemplars of one series normally share.
+    ///
+    /// It lets a loop over exemplars recognise a series without hashing a long key for each of them. It is meaningful
+    /// only while the exemplar is alive.
+    package var seriesAddress: UInt {
+        series.key.withUnsafeBytes { UInt(bitPattern: $0.baseAddress) }
+    }
+
     public init(series: Labels, exemplar: Exemplar) {
         self.series = series
         self.exemplar = exemplar

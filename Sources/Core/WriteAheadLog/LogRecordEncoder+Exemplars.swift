@@ -4,16 +4,22 @@ extension LogRecordEncoder {
     /// Encodes ``LogRecord/exemplars(tenant:_:)``; the labels of each series are written once.
     public static func exemplars(_ exemplars: [LoggedExemplar], tenant: TenantID) -> [UInt8] {
         var numbers: [Labels: UInt64] = [:]
+        var numbersByAddress: [UInt: UInt64] = [:]
         var keys: [UInt8] = []
         var entries: [UInt8] = []
         var timestamp: Int64 = 0
+        func number(of series: Labels) -> UInt64 {
+            if let known = numbers[series] { return known }
+            numbers[series] = UInt64(numbers.count)
+            keys.appendVarint(UInt64(series.key.count))
+            keys.append(contentsOf: series.key)
+            return UInt64(numbers.count - 1)
+        }
         for logged in exemplars {
-            let number = numbers[logged.series] ?? UInt64(numbers.count)
-            if numbers.updateValue(number, forKey: logged.series) == nil {
-                keys.appendVarint(UInt64(logged.series.key.count))
-                keys.append(contentsOf: logged.series.key)
-            }
-            entries.appendVarint(number)
+            let address = logged.seriesAddress
+            let series = numbersByAddress[address] ?? number(of: logged.series)
+            numbersByAddress[address] = series
+            entries.appendVarint(series)
             ExemplarBytes.append(logged.exemplar, after: timestamp, to: &entries)
             timestamp = logged.exemplar.timestamp
         }

@@ -131,4 +131,24 @@ import Testing
         #expect(records == (try Self.expected()))
         #expect(report.damaged.isEmpty)
     }
+
+    @Test(arguments: [1, 2, 3] as [UInt64])
+    func `a record is the same whether or not equal labels share their memory`(seed: UInt64) throws
+    {
+        var random = SeededGenerator(seed: seed)
+        let series: [Labels] = (0..<5).map { ["__name__": "a", "pod": "\($0)"] }
+        let shared = (0..<200).map { _ in
+            LoggedExemplar(
+                series: series[.random(in: 0..<5, using: &random)],
+                exemplar: Self.exemplars[0].exemplar
+            )
+        }
+        let copied = shared.map {
+            LoggedExemplar(series: Labels($0.series.pairs), exemplar: $0.exemplar)
+        }
+        let record = LogRecordEncoder.exemplars(shared, tenant: .anonymous)
+        #expect(record == LogRecordEncoder.exemplars(copied, tenant: .anonymous))
+        let decoded = try record.withUnsafeBytes { try LogRecord(decoding: $0) }
+        #expect(decoded == .exemplars(tenant: .anonymous, shared))
+    }
 }

@@ -57,10 +57,14 @@ extension TenantHead.State {
         _ seed: TenantSeed,
         segment: UInt64
     ) {
+        var fingerprints: [UInt: Fingerprint] = [:]
         for logged in logged {
+            let fingerprint =
+                fingerprints[logged.seriesAddress] ?? Fingerprint(seed: seed, labels: logged.series)
+            fingerprints[logged.seriesAddress] = fingerprint
             _ = exemplars.append(
                 logged.exemplar,
-                to: Fingerprint(seed: seed, labels: logged.series),
+                to: fingerprint,
                 labels: logged.series,
                 segment: segment
             )
