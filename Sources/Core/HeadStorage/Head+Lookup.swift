@@ -13,6 +13,12 @@ extension Head {
     /// The tables take far more memory than the samples that they describe.
     package var lookupSize: Int { lookup.size }
 
+    /// The total work of all expensive lookups so far.
+    ///
+    /// One unit is about the work of appending one out-of-order sample. A lookup is expensive if it walks over the
+    /// chunks of a very long series.
+    package var lookupWork: Int { lookup.work }
+
     /// The series' value at a timestamp, if it is known.
     ///
     /// The newest value is known even after its chunk has left memory.
@@ -73,6 +79,7 @@ extension Head {
         // Lookups are this expensive only for series with far more samples than scraping produces.
         if case let work = passedCount + sampleCount / 16, work >= costly.passedCount {
             lookup.countLookup(weight: work / 4)
+            lookup.work += work / 64
         }
         if decodedCount >= costly.decodedCount || passedCount >= costly.passedCount {
             extendTable(key)

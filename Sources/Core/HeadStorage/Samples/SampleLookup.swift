@@ -50,6 +50,8 @@ struct SampleLookup {
     private var tables: [Key: Table] = [:]
     private var entryCount = 0
     private var lookupCount = 0
+    /// See ``Head/lookupWork``.
+    var work = 0
     /// The chunk whose decoded samples are cached in `samples`.
     ///
     /// The cache helps a retried write request, which looks up the samples of a chunk one after the other.

@@ -121,8 +121,9 @@ struct BatchAppend {
         of head: inout Head
     ) {
         let rest = batch.sampleRange(ofRow: row).dropFirst(next.floats)
-        let part = rest.prefix(budget)
-        for sample in part {
+        for sample in rest {
+            guard budget > 0 else { return }
+            let work = head.lookupWork
             let outcome = head.append(
                 timestamp: batch.timestamps[sample],
                 value: batch.values[sample],
@@ -132,9 +133,10 @@ struct BatchAppend {
                 segment: segment
             )
             note(outcome, series, row: row, sample: sample)
+            next.floats += 1
+            budget -= 1 + head.lookupWork - work
         }
-        budget -= part.count
-        next = part.count < rest.count ? (row, next.floats + part.count, 0) : (row + 1, 0, 0)
+        next = (row + 1, 0, 0)
     }
 
     /// Appends the floats and histograms of a row in order of time, because appending one kind first could make the
@@ -148,6 +150,8 @@ struct BatchAppend {
         let histograms = batch.histogramRange(ofRow: row)
         while next.floats < floats.count || next.histograms < histograms.count {
             guard budget > 0 else { return }
+            let work = head.lookupWork
+            defer { budget -= head.lookupWork - work }
             let (float, histogram) = (
                 floats.lowerBound + next.floats, histograms.lowerBound + next.histograms
             )

@@ -1,4 +1,5 @@
 import ClusterInterface
+import HeadStorage
 import MetricsModel
 import TestSupport
 import Testing
@@ -54,5 +55,34 @@ import WriteAheadLog
         for fixture in [sliced, replayed] {
             #expect(try await SampleSet.memory(of: fixture.ingester, [.anonymous]) == expected)
         }
+    }
+
+    @Test(arguments: [false, true])
+    func `walks over the chunks of a long series count towards a slice`(hasStarts: Bool) throws {
+        func append(_ times: [Int64], to head: inout Head) -> (slices: Int, refused: Int) {
+            var batch = WriteBatch(.anonymous, Fixture.labels(0), times.map { ($0, 1) })
+            if hasStarts { batch.startTimestamps = times.map { _ in 1 } }
+            var append = BatchAppend(
+                batch: batch,
+                seed: TenantSeed(.anonymous),
+                now: Fixture.start,
+                lateWindow: Fixture.window,
+                limits: .none
+            )
+            var slices = 0
+            while !append.isFinished {
+                append.runSlice(on: &head, segment: 0)
+                slices += 1
+            }
+            return (slices, append.answer.refusals.count)
+        }
+        func starts(_ windows: Range<Int64>) -> [Int64] {
+            windows.map { Fixture.start + $0 * Fixture.window }
+        }
+        var head = Head(settings: HeadSettings())
+        // Each window has its own chunk.
+        #expect(append(starts(-4000..<0), to: &head) == (1, 0))
+        let old = append(starts(-4500 ..< -4000), to: &head)
+        #expect(old.slices > 5 && old.refused == 500)
     }
 }
