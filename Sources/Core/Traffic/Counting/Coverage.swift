@@ -30,13 +30,20 @@ struct Coverage: Sendable {
     var isEmpty: Bool { spans.isEmpty }
 
     mutating func add(_ span: ClosedRange<Int64>) {
-        let touched = overlapping(span)
-        let first = min(span.lowerBound, touched.first?.lowerBound ?? .max)
-        let last = max(span.upperBound, touched.last?.upperBound ?? .min)
-        spans.replaceSubrange(touched.indices, with: CollectionOfOne(first...last))
+        let touched = indices(overlapping: span)
+        let first = min(span.lowerBound, spans[touched].first?.lowerBound ?? .max)
+        let last = max(span.upperBound, spans[touched].last?.upperBound ?? .min)
+        spans.replaceSubrange(touched, with: CollectionOfOne(first...last))
     }
 
-    mutating func add(_ other: Coverage) { for span in other.spans { add(span) } }
+    mutating func add(_ other: Coverage) {
+        guard let first = other.spans.first, let last = other.spans.last else { return }
+        guard other.spans.count > 1 else { return add(first) }
+        // Replace the spans in one step, because each insertion moves all later spans.
+        let touched = indices(overlapping: first.lowerBound...last.upperBound)
+        let merged = Coverage(spans[touched] + other.spans)
+        spans.replaceSubrange(touched, with: merged.spans)
+    }
 
     func contains(_ time: Int64) -> Bool { overlaps(time...time) }
 
@@ -61,10 +68,18 @@ struct Coverage: Sendable {
         ).filter(<).map { $0...$1 }
     }
 
+    /// The end of the last span that begins before `time`; nil if there is none.
+    func end(ofSpanBefore time: Int64) -> Int64? {
+        spans[..<spans.partitioningIndex(where: { $0.lowerBound >= time })].last?.upperBound
+    }
+
     private func overlapping(_ span: ClosedRange<Int64>) -> ArraySlice<ClosedRange<Int64>> {
-        spans[spans.partitioningIndex(where: { $0.upperBound >= span.lowerBound })...].prefix {
-            $0.lowerBound <= span.upperBound
-        }
+        spans[indices(overlapping: span)]
+    }
+
+    private func indices(overlapping span: ClosedRange<Int64>) -> Range<Int> {
+        let first = spans.partitioningIndex(where: { $0.upperBound >= span.lowerBound })
+        return first..<spans.partitioningIndex(where: { $0.lowerBound > span.upperBound })
     }
 }
 

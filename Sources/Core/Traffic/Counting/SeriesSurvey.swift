@@ -143,8 +143,10 @@ struct SeriesSurvey {
             for (edge, group) in Dictionary(grouping: entries, by: \.report.edge).sorted(by: {
                 $0.key < $1.key
             }) {
-                try check()
-                let members = group.map { (entry: $0, growth: growth(of: $0)) }
+                let members = try group.map {
+                    try check()
+                    return (entry: $0, growth: growth(of: $0))
+                }
                 let followed = Set([edge] + group.flatMap(\.report.aliases)).filter {
                     edges[$0]?.coverage.keys.contains { $0 > rank } == true
                 }

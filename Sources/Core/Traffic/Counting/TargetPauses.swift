@@ -20,21 +20,19 @@ struct TargetPauses {
 
     /// - Precondition: ``Lifetime/findPauses(in:_:)`` was called on `life`.
     mutating func add(_ life: Lifetime, of target: Labels) {
-        for span in life.pauses.isEmpty ? [life.span] : life.pauses.gaps(within: life.span) {
-            scraped[target, default: Coverage()].add(span)
-            anyScraped.add(span)
-        }
+        let own = Coverage(life.pauses.isEmpty ? [life.span] : life.pauses.gaps(within: life.span))
+        if !own.isEmpty { scraped[target, default: Coverage()].add(own) }
+        anyScraped.add(own)
         if !life.pauses.isEmpty { missed[target, default: Coverage()].add(life.pauses) }
     }
 
     /// The time of the target's last scrape before `time`; nil if no pause of the target ends at `time`.
     func start(ofPauseEndingAt time: Int64, on target: Labels) -> Int64? {
         guard missed[target]?.contains(time) == true,
-            let gap = scraped[target]?.gaps(within: time - CounterReading.longestPause - 1...time)
-                .last,
-            gap.upperBound == time, gap.length <= CounterReading.longestPause
+            let start = scraped[target]?.end(ofSpanBefore: time),
+            start < time, start >= time - CounterReading.longestPause
         else { return nil }
-        return gap.lowerBound
+        return start
     }
 
     /// The pauses of a target that are long enough for a ``warning``, and during which other targets were scraped.
