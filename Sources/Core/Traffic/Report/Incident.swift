@@ -50,22 +50,37 @@ struct Incident: Sendable {
 
     static func all(of tally: Tally) -> [Incident] {
         let slots = tally.timeline.slots
-        let responses = [
-            (Kind.failures, tally.failures, failingShare),
-            (.clientErrors, tally.clientErrors, refusedShare),
-        ]
-        return slow(tally)
-            + responses.flatMap { kind, bad, share in
-                find(kind, bad, of: tally.events, from: share, slots, tally.timeline).map {
-                    incident in
-                    var incident = incident
-                    incident.response = tally.mainResponse(
-                        kind == .failures ? .failure : .clientError,
-                        in: slots.indices(in: incident.time)
-                    )
-                    return incident
-                }
+        func naming(_ incidents: [Incident], _ outcome: Flow.Outcome) -> [Incident] {
+            guard !incidents.isEmpty else { return [] }
+            let responses = tally.responses(outcome)
+            return incidents.map { incident in
+                var incident = incident
+                incident.response = responses.main(in: slots.indices(in: incident.time))
+                return incident
             }
+        }
+        let refusals = find(
+            .clientErrors,
+            tally.clientErrors,
+            of: tally.events,
+            from: refusedShare,
+            slots,
+            tally.timeline
+        )
+        return slow(tally) + naming(failures(of: tally), .failure) + naming(refusals, .clientError)
+    }
+
+    /// The incidents of failed requests, without their ``response``.
+    static func failures(of tally: Tally) -> [Incident] {
+        let timeline = tally.timeline
+        return find(
+            .failures,
+            tally.failures,
+            of: tally.events,
+            from: failingShare,
+            timeline.slots,
+            timeline
+        )
     }
 
     private static func slow(_ tally: Tally) -> [Incident] {

@@ -119,7 +119,7 @@ struct Overview {
                 )
                 let failed = flows.failures / tally.events.sum
                 let isFailing =
-                    flows.failures > 0 && Incident.all(of: tally).contains { $0.kind == .failures }
+                    flows.failures > 0 && !Incident.failures(of: tally).isEmpty
                 let health: TrafficRow.Health =
                     isFailing ? .failing : failed >= Incident.warningShare ? .warning : .healthy
                 return [

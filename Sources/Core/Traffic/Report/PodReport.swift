@@ -93,8 +93,7 @@ struct PodReport {
     func retries(besides incoming: [CountedFlow]) -> Sentence {
         guard case let count = retriedCount(besides: incoming), count > 0 else { return "" }
         let rate = TrafficText.number(1000 * count / Double(timeline.observed.length))
-        let response = Tally(attempts, timeline).mainResponse(
-            .failure,
+        let response = Tally(attempts, timeline).responses(.failure).main(
             in: 0..<timeline.slots.count
         )
         return " \(rate)/s failed and were retried\(part: Incident.manner(response))."

@@ -71,16 +71,24 @@ struct Tally {
         return count > 0 && seconds[cells].sum > 0 ? seconds[cells].sum / count : nil
     }
 
-    /// The most frequent response among the events with `outcome`, and whether it makes up at least 99 % of them.
-    func mainResponse(
-        _ outcome: Flow.Outcome,
-        in slots: Range<Int>
-    ) -> (code: ResponseCode, isOnly: Bool)? {
+    /// The flows of the events with `outcome`, grouped by their response.
+    func responses(_ outcome: Flow.Outcome) -> Responses {
         let counted = flows.filter {
             $0.total > 0 && ($0.isFailure || $0.measure == .requests) && $0.flow.outcome == outcome
         }
-        let groups = counted.grouped(by: \.response.text).map {
-            ($0.value, $0.flows.map { $0.counts.values[slots].sum }.sum)
+        return Responses(flows: counted.grouped(by: \.response.text))
+    }
+
+    struct Responses {
+        fileprivate let flows: [(value: String, flows: [CountedFlow])]
+    }
+}
+
+extension Tally.Responses {
+    /// The most frequent response, and whether it makes up at least 99 % of the events.
+    func main(in slots: Range<Int>) -> (code: ResponseCode, isOnly: Bool)? {
+        let groups = flows.map {
+            ($0.value, $0.flows.reduce(0) { $0 + $1.counts.values[slots].sum })
         }
         guard let (code, count) = groups.max(by: { $0.1 < $1.1 }), count > 0, !code.isEmpty else {
             return nil

@@ -88,7 +88,10 @@ struct TraceLeads {
                     let own = exemplars.filter(\.value.isFinite).map {
                         Found(exemplar: $0, seconds: $0.value / metric.unit, flow: flow)
                     }
-                    found = Self.chosen(found + own, cells)
+                    found += own
+                    // Reduce the list only when it is long, because `chosen` also goes through the exemplars that it
+                    // has kept before.
+                    if found.count > 4096 { found = Self.chosen(found, cells) }
                 }
             }
         }

@@ -44,7 +44,7 @@ struct TrafficRow {
         )
         requests = flows.total(of: .requests)
         failed = flows.failures / tally.events.sum
-        mainFailure = tally.mainResponse(.failure, in: 0..<timeline.slots.count)
+        mainFailure = tally.responses(.failure).main(in: 0..<timeline.slots.count)
         incidents = Incident.all(of: tally)
         hasDurations = tally.duration(in: cells) != nil
         let spans = tally.coverage.spans
