@@ -154,7 +154,10 @@ public final class Querier: Sendable {
 
     private func run(_ request: QueryRequest, _ read: TenantRead) async throws -> QueryResult {
         let query = try admission.admit(request, read)
-        if request.isTraced { read.trace.withLock { $0 = QueryTrace(tree: query.plan.tree) } }
+        if request.isTraced {
+            let tree = try Self.tree(of: query.plan)
+            read.trace.withLock { $0 = QueryTrace(tree: tree) }
+        }
         var result = try await stages.run(query)
         if request.isTraced {
             result.trace = read.trace.withLock { $0 }
@@ -165,12 +168,25 @@ public final class Querier: Sendable {
         return result
     }
 
+    /// The maximum ``PlanTree/textSize`` of a plan that is explained or traced.
+    private static let maximumPlanSize = 8 << 20
+
+    private static func tree(of plan: QueryPlan) throws(QueryError) -> PlanTree {
+        let tree = plan.tree
+        guard tree.textSize <= maximumPlanSize else {
+            throw .limit(
+                "the plan of this query has more than \(maximumPlanSize) bytes, so it cannot be explained or traced"
+            )
+        }
+        return tree
+    }
+
     /// The plan with an estimate of what each fetch would read.
     private func estimatedTree(
         of plan: QueryPlan,
         _ read: TenantRead
     ) async throws -> PlanTree {
-        var tree = plan.tree
+        var tree = try Self.tree(of: plan)
         // Do not limit the size of the labels that are read if the access token hides some series. With a limit, the
         // estimate would skip the labels of a block that exceeds it, and would count all series of the matching
         // metrics. That count would include the hidden series.

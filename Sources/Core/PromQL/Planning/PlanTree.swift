@@ -14,6 +14,22 @@ public struct PlanTree: Sendable {
 
     /// Lines of text, each node indented under the one that uses it.
     public var text: String { PlanText(self).text }
+
+    /// The approximate size in bytes of ``text``, computed without writing it.
+    ///
+    /// It can be a thousand times the size of the query, because each node is indented and repeats its needed labels.
+    package var textSize: Int { Self.textSize(of: root, depth: 0) }
+
+    private static func textSize(of node: PlanNode, depth: Int) -> Int {
+        let namesSize =
+            switch node.neededLabels {
+            case .all: 0
+            case .only(let names), .allBut(let names): names.reduce(0) { $0 + $1.utf8.count + 2 }
+            }
+        return node.children.reduce(100 + 4 * depth + node.text.utf8.count + namesSize) {
+            $0 + textSize(of: $1, depth: depth + 1)
+        }
+    }
 }
 
 extension QueryPlan {

@@ -4,12 +4,20 @@ internal import Querying
 
 /// Routes that parse or format a query without running it.
 extension QueryAPI {
+    /// The maximum total size in bytes of the indentation of a formatted query.
+    ///
+    /// It bounds the time for formatting too, because each level of the syntax tree copies the text below it.
+    private static let maximumIndentationSize = 2 << 20
+
     /// The formatted expression, on several lines if it is long.
     @Sendable func formatQuery(
         _ context: APIContext,
         _ parameters: QueryParameterReader
     ) async throws -> JSONBuffer {
         let expression = try expression(context, parameters)
+        guard expression.indentationSize <= Self.maximumIndentationSize else {
+            throw APIError(.execution, "the query has too many deeply nested parts to be formatted")
+        }
         var json = JSONBuffer()
         json.raw("{\"status\":\"success\",\"data\":")
         json.string(expression.pretty)

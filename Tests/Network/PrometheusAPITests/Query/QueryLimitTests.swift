@@ -156,4 +156,32 @@ import Testing
             $0.maxQueryResponseSize = 10
         }
     }
+
+    @Test(arguments: [
+        ("query?explain=1", "cannot be explained"), ("query?trace=1", "cannot be explained"),
+        ("format_query", "to be formatted"),
+    ])
+    func `a wide query deep in a tree is not printed`(path: String, refusal: String) async throws {
+        try await TestNode().serve { client async throws in
+            for (count, status) in [(100, 200), (12_000, 422)] {
+                let query =
+                    "label_join(a,'a','a'" + String(repeating: ",'a'", count: count) + ")"
+                    + String(repeating: "*2", count: 200)
+                let answer = try await client.post("/api/v1/" + path, "query=" + query)
+                #expect(answer.status == status && answer.body.contains(refusal) == (status == 422))
+            }
+        }
+    }
+
+    @Test func `a plan that repeats a long label name is not explained`() async throws {
+        let query =
+            "sum by(\(String(repeating: "x", count: 100_000)))(a"
+            + String(repeating: " unless on() a", count: 100) + ")"
+        try await TestNode().serve { client async throws in
+            #expect(
+                try await client.post("/api/v1/query?explain=1", "query=" + query).status == 422
+            )
+            #expect(try await client.post("/api/v1/query", "query=" + query).status == 200)
+        }
+    }
 }

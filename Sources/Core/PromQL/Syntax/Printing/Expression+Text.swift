@@ -8,4 +8,7 @@ extension Expression: CustomStringConvertible {
 
     /// The text, on several lines if it is longer than 100 bytes.
     public var pretty: String { PrettyText.text(self) }
+
+    /// The approximate size in bytes of the indentation in ``pretty``, computed without formatting.
+    package var indentationSize: Int { PrettyText.indentationSize(self) }
 }

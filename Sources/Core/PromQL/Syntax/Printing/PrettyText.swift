@@ -18,6 +18,23 @@ enum PrettyText {
         }
     }
 
+    /// The size in bytes of the indentation if each node of the expression had a line of its own.
+    static func indentationSize(_ expression: Expression, level: Int = 0) -> Int {
+        let operands: [Expression] =
+            switch expression {
+            case .number, .string, .vectorSelector, .matrixSelector: []
+            case .subquery(let node): [node.expression]
+            case .call(let node): node.arguments
+            case .aggregation(let node): [node.parameter, node.expression].compactMap(\.self)
+            case .binary(let node): [node.left, node.right]
+            case .unary(let node): [node.operand]
+            case .parenthesized(let node): [node.expression]
+            }
+        var size = 2 * level
+        for operand in operands { size += indentationSize(operand, level: level + 1) }
+        return size
+    }
+
     private static func subquery(_ expression: Expression, _ level: Int) -> String {
         // As in Prometheus, a subquery that fits on one line is printed without indentation.
         if let line = line(expression) { return line }
