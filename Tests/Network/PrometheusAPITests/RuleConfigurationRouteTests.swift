@@ -289,4 +289,24 @@ import Testing
             #expect(stored.contains("source_tenants:\n- \"blue\"\n- \"green\"\n"), "\(stored)")
         }
     }
+
+    @Test func `a long history ends early, and its older versions can be restored`() async throws {
+        try await serve { client async throws in
+            let (group, text) = (Self.base + "/ns/g", String(repeating: "x", count: 3 << 20))
+            _ = try await post(client, "{name: g, rules: [{record: first, expr: up}]}")
+            let before = try await client.get(group + "/history", tenant: "red").body
+            let first = try #require(before.firstMatch(of: /# version ([0-9]+)/)?.output.1)
+            #expect(!before.contains("The list ends here"))
+            for name in ["a", "b", "c"] {
+                let rule = "{record: \(name), expr: up, labels: {l: \(text)}}"
+                #expect(try await post(client, "{name: g, rules: [\(rule)]}").status == 202)
+            }
+            let history = try await client.get(group + "/history", tenant: "red").body
+            #expect(history.hasSuffix("because it has reached 8 MiB.\n"))
+            #expect(history.utf8.split(separator: UInt8(ascii: "#")).count == 4)
+            let rollback = group + "/rollback?version=" + first
+            #expect(try await client.send(.post, rollback, tenant: "red").status == 202)
+            #expect(try await client.get(group, tenant: "red").body.contains("first"))
+        }
+    }
 }

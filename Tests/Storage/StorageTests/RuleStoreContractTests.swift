@@ -48,6 +48,18 @@ import Testing
             let history = try await store.ruleGroupHistory(key("a"), limit: 9)
             #expect(history.map(\.document) == ["2", "1"])
             #expect(history.map(\.author) == ["", "ann"])
+            for (version, limit, size, documents) in [
+                (Int64.max, 9, 2, ["2", "1"]), (.max, 9, 1, ["2"]), (.max, 1, 9, ["2"]),
+                (history[1].version, 9, 1, ["1"]), (history[1].version - 1, 9, 9, []),
+            ] {
+                let part = try await store.ruleGroupHistory(
+                    key("a"),
+                    through: version,
+                    limit: limit,
+                    totalSize: size
+                )
+                #expect(part.map(\.document) == documents)
+            }
 
             let all = try await store.ruleGroups(changedAfter: 0, limit: 9)
             #expect(all.map(\.document) == [text, "2", "3"])

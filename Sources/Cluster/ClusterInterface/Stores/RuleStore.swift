@@ -20,6 +20,16 @@ public protocol RuleStore: LeaseStore {
     /// All rows of one group, newest first.
     func ruleGroupHistory(_ group: RuleGroupKey, limit: Int) async throws -> [RuleGroupRow]
 
+    /// The rows of one group up to and including `version`, newest first.
+    ///
+    /// The list ends after `limit` rows, or with the row that brings the documents to `totalSize` bytes or more.
+    func ruleGroupHistory(
+        _ group: RuleGroupKey,
+        through version: Int64,
+        limit: Int,
+        totalSize: Int
+    ) async throws -> [RuleGroupRow]
+
     /// Creates, replaces or deletes groups of one tenant in one transaction.
     ///
     /// - Parameters:
@@ -156,6 +166,20 @@ public struct RuleGroupLimitReached: Error, Equatable {
 }
 
 extension RuleStore {
+    public func ruleGroupHistory(
+        _ group: RuleGroupKey,
+        through version: Int64,
+        limit: Int,
+        totalSize: Int
+    ) async throws -> [RuleGroupRow] {
+        var room = totalSize
+        return try await ruleGroupHistory(group, limit: .max).filter { $0.version <= version }
+            .prefix(limit).prefix { row in
+                defer { room -= row.document.utf8.count }
+                return room > 0
+            }.map(\.self)
+    }
+
     public func ruleStates(totalSize: Int) async throws -> [RuleStateRow] {
         var room = totalSize
         return try await ruleStates(of: nil).sorted {

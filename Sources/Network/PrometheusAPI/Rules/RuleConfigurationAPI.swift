@@ -16,8 +16,10 @@ package struct RuleConfigurationAPI: Sendable {
     private let folderGroups: @Sendable (TenantID) -> [RuleGroupKey: String]
     private let onChange: @Sendable (TenantID) async -> Void
 
-    /// The maximum number of versions of a group that are shown, and can be restored.
+    /// The maximum number of versions of a group that are shown.
     private static let maximumHistory = 100
+    /// The history ends once the documents of its versions reach this size in bytes.
+    private static let maximumHistorySize = 8 << 20
     /// The base paths of this API: first Mimir's path under each prefix, then the two paths of Cortex.
     ///
     /// Grafana appends Mimir's path to its data source URL.
@@ -141,7 +143,7 @@ package struct RuleConfigurationAPI: Sendable {
             route(
                 [.get],
                 "/{namespace}/{group}/history",
-                "Lists the last 100 versions of a rule group, newest first, each with its time, author and YAML.",
+                "Lists the last 100 versions of a rule group, newest first, each with its time, author and YAML. The list ends early once it has reached 8 MiB.",
                 parameters: [Self.namespace, Self.group],
                 history
             ),
@@ -371,15 +373,23 @@ package struct RuleConfigurationAPI: Sendable {
     @Sendable private func history(_ call: Call) async throws -> Response {
         let versions = try await store.ruleGroupHistory(
             try call.key,
-            limit: Self.maximumHistory
+            through: .max,
+            limit: Self.maximumHistory,
+            totalSize: Self.maximumHistorySize
         )
         guard !versions.isEmpty else { throw APIError(.notFound, "group does not exist") }
+        let size = versions.reduce(0) { $0 + $1.document.utf8.count }
+        // Charge for four copies: the rows, the text of each version, the joined text and the response body.
+        try call.context.memory.take(4 * size, for: .queries)
+        let end =
+            size < Self.maximumHistorySize
+            ? "" : "# The list ends here, because it has reached 8 MiB.\n"
         let texts = versions.map { row in
             "# version \(row.version), \(AlertText.time(row.changedAt))"
                 + (row.author.isEmpty ? "" : ", by \(row.author.filter { !$0.isNewline })")
                 + (row.document.isEmpty ? ": deleted\n" : "\n" + row.document)
         }
-        return Self.yaml(texts.joined(separator: "---\n"))
+        return Self.yaml(texts.joined(separator: "---\n") + end)
     }
 
     @Sendable private func rollBack(_ call: Call) async throws -> Response {
@@ -391,8 +401,13 @@ package struct RuleConfigurationAPI: Sendable {
                 "it is not a number; the history lists the versions"
             )
         }
-        let versions = try await store.ruleGroupHistory(key, limit: Self.maximumHistory)
-        guard let row = versions.first(where: { $0.version == version }) else {
+        let versions = try await store.ruleGroupHistory(
+            key,
+            through: version,
+            limit: 1,
+            totalSize: 1
+        )
+        guard let row = versions.first, row.version == version else {
             throw APIError(.notFound, "the group has no version \(version)")
         }
         guard !row.document.isEmpty else {

@@ -35,13 +35,29 @@ extension SQLStore {
         _ group: RuleGroupKey,
         limit: Int
     ) async throws -> [RuleGroupRow] {
-        try await read(.tenant(group.tenant)) { connection in
+        try await ruleGroupHistory(group, through: .max, limit: limit, totalSize: .max)
+    }
+
+    package func ruleGroupHistory(
+        _ group: RuleGroupKey,
+        through version: Int64,
+        limit: Int,
+        totalSize: Int
+    ) async throws -> [RuleGroupRow] {
+        let size = SQLStatement.size(ofText: "document")
+        let isOfGroup: SQLStatement =
+            "tenant_id = \(group.tenant) and namespace = \(group.namespace) and name = \(group.name)"
+        return try await read(.tenant(group.tenant)) { connection in
             try connection.query(
                 """
                 select \(RuleGroupRow.columns) from rule_groups
-                where tenant_id = \(group.tenant) and namespace = \(group.namespace)
-                    and name = \(group.name)
-                order by version desc limit \(limit)
+                where \(isOfGroup) and version in (select version from (
+                    select version, sum(size) over (order by version desc) - size as newer from (
+                        select version, \(size) as size from rule_groups
+                        where \(isOfGroup) and version <= \(version)
+                        order by version desc limit \(limit)) newest
+                    ) sized where newer < \(totalSize))
+                order by version desc
                 """,
                 RuleGroupRow.init
             )
