@@ -81,6 +81,26 @@ import Testing
         }
     }
 
+    @Test(arguments: [("a%2B", 200), ("(.*a)%7B1000%7D", 422)])
+    func `a selector that is too costly for the labels of the rules is refused`(
+        pattern: String,
+        status: Int
+    ) async throws {
+        let label = Rule.Field(name: "x", text: String(repeating: "a", count: 2000))
+        let rule = Rule(kind: .recording, name: "r", expression: "up", labels: [label])
+        let group = RuleGroup(name: "g", rules: Array(repeating: rule, count: 200))
+        var state = GroupState()
+        state.adapt(to: group)
+        let evaluated = EvaluatedGroup(namespace: "f", group: group, state: state, interval: 1)
+        try await Client.serve(RulesAPI { _ in [evaluated] }.routes(isConfigurable: true)) {
+            client in
+            let answer = try await client.get(Self.path + "?match[]=%7Bx=~%22\(pattern)%22%7D")
+            #expect(
+                answer.status == status && answer.body.contains("too costly") == (status == 422)
+            )
+        }
+    }
+
     private static let path = "/prometheus/api/v1/rules"
 
     @Test func `groups have the fields of Prometheus`() async throws {

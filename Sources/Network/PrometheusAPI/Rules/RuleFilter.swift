@@ -26,6 +26,9 @@ struct RuleFilter {
         .init("group_next_token", "the `groupNextToken` of the previous page"),
     ]
 
+    /// The most steps that matching may need; a step takes up to about 10 ns.
+    private static let maximumWork = 1 << 28
+
     private let kind: Rule.Kind?
     private let ruleNames: Set<ByteString>
     private let groupNames: Set<ByteString>
@@ -76,16 +79,46 @@ struct RuleFilter {
     }
 
     /// Returns the requested page of groups, each reduced to its matching rules; groups without a match are dropped.
-    func page(of groups: [EvaluatedGroup]) -> Page {
-        let matching = groups.filter { group in
+    func page(of groups: [EvaluatedGroup]) throws -> Page {
+        let candidates = groups.filter { group in
             let (namespace, name) = (ByteString(group.namespace), ByteString(group.group.name))
             return previous.map { $0 < (namespace, name) } ?? true
                 && (files.isEmpty || files.contains(namespace))
                 && (groupNames.isEmpty || groupNames.contains(name))
-        }.compactMap(filtered)
+        }
+        try checkWork(for: candidates)
+        let matching = candidates.compactMap(filtered)
         guard let groupLimit, matching.count > groupLimit else { return Page(groups: matching) }
         let page = Array(matching.prefix(groupLimit))
         return Page(groups: page, nextToken: page.last.map(Self.token))
+    }
+
+    /// Throws if matching the selectors could take more than about three seconds.
+    ///
+    /// The work is estimated before matching, because a rule's label can be megabytes long and a match cannot be
+    /// interrupted.
+    private func checkWork(for groups: [EvaluatedGroup]) throws {
+        guard !selectors.isEmpty else { return }
+        let matchers = selectors.joined()
+        // The work for one byte of a label's value, by label name; at worst, RE2 runs each instruction for each byte.
+        let weights = Dictionary(
+            matchers.map { (ByteString($0.name), $0.isCostly ? 1 + $0.programSize / 24 : 1) },
+            uniquingKeysWith: +
+        )
+        let (matcherCount, rules) = (matchers.count, groups.lazy.flatMap(\.group.rules))
+        var work = 0
+        for rule in rules {
+            work += matcherCount * (1 + rule.labels.count)
+            for label in rule.labels {
+                work += label.text.utf8.count * (weights[bytesOf: label.name] ?? 0)
+            }
+            guard work <= Self.maximumWork else {
+                throw APIError(
+                    .execution,
+                    "match[] is too costly for the labels of these rules; use fewer or simpler matchers, or select groups"
+                )
+            }
+        }
     }
 
     private func filtered(_ group: EvaluatedGroup) -> EvaluatedGroup? {

@@ -55,7 +55,7 @@ package struct RulesAPI: Sendable {
             FormParameters(urlOf: request, context),
             control: context.memory.parserControl
         )
-        let page = filter.page(of: try await source(try context.tenant))
+        let page = try filter.page(of: try await source(try context.tenant))
         var json = JSONBuffer()
         json.raw("{\"status\":\"success\",\"data\":{\"groups\":")
         json.list(page.groups) { $0.group($1, alerts: !filter.excludesAlerts) }
