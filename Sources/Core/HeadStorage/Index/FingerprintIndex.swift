@@ -12,7 +12,7 @@ internal import MetricsModel
 /// copied.
 struct FingerprintIndex: ~Copyable, @unchecked Sendable {
     private struct Slot {
-        /// The lowest bits of the fingerprint; some of them determine the first slot to look at.
+        /// The lowest bits of the fingerprint; they determine the first slot to look at.
         var tag: UInt32 = 0
         /// The series' number plus one; 0 if the slot is free.
         var entry: UInt32 = 0
@@ -27,6 +27,7 @@ struct FingerprintIndex: ~Copyable, @unchecked Sendable {
     /// The number of slots minus one; the number of slots is a power of two.
     private var mask: Int
     private(set) var count = 0
+    private let secret = HashSecret()
 
     private static let smallestCapacity = 16
 
@@ -109,7 +110,7 @@ struct FingerprintIndex: ~Copyable, @unchecked Sendable {
     }
 
     @inline(__always)
-    private func home(_ tag: UInt32) -> Int { Int(tag) & mask }
+    private func home(_ tag: UInt32) -> Int { secret.mixed(UInt64(tag)) & mask }
 
     @inline(__always)
     private static func tag(_ fingerprint: Fingerprint) -> UInt32 {

@@ -19,6 +19,7 @@ struct SymbolTable: ~Copyable, @unchecked Sendable {
     /// The upper half of a slot holds the high 32 bits of the string's hash, and the lower half holds the string's
     /// number plus one. A free slot is 0.
     private var slots: [UInt64] = []
+    private let secret = HashSecret()
 
     /// The minimum and maximum size of a page in bytes; a longer string gets a page of its own.
     ///
@@ -37,7 +38,7 @@ struct SymbolTable: ~Copyable, @unchecked Sendable {
 
     func find(_ string: UnsafeBufferPointer<UInt8>) -> UInt32? {
         guard !slots.isEmpty else { return nil }
-        let entry = slots[slot(for: string, hash: Self.hash(string))]
+        let entry = slots[slot(for: string, hash: hash(string))]
         return entry == 0 ? nil : UInt32(truncatingIfNeeded: entry) - 1
     }
 
@@ -51,7 +52,7 @@ struct SymbolTable: ~Copyable, @unchecked Sendable {
     /// - Precondition: There is enough ``room``.
     mutating func intern(_ string: UnsafeBufferPointer<UInt8>) -> UInt32 {
         if (ends.count + 1) * 4 > slots.count * 3 { growSlots() }
-        let hash = Self.hash(string)
+        let hash = self.hash(string)
         let index = slot(for: string, hash: hash)
         if slots[index] != 0 { return UInt32(truncatingIfNeeded: slots[index]) - 1 }
         let number = UInt32(ends.count)
@@ -120,7 +121,7 @@ struct SymbolTable: ~Copyable, @unchecked Sendable {
         }
     }
 
-    private static func hash(_ string: UnsafeBufferPointer<UInt8>) -> UInt64 {
-        engram_xxh3_64(string.baseAddress, string.count)
+    private func hash(_ string: UnsafeBufferPointer<UInt8>) -> UInt64 {
+        engram_xxh3_64_with_seed(string.baseAddress, string.count, secret.value)
     }
 }

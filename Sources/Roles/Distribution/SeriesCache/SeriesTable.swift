@@ -11,6 +11,7 @@ struct SeriesTable<Value: RememberedValue> {
     /// In a used slot, the bits of ``mask`` hold the entry's index plus one, and the other bits hold a tag taken from
     /// the entry's key.
     private var slots = [UInt32](repeating: 0, count: 64)
+    private let secret = HashSecret()
 
     /// The number of series that are looked up in the index together, so that their memory accesses overlap.
     private static var batchCount: Int { 32 }
@@ -48,7 +49,7 @@ struct SeriesTable<Value: RememberedValue> {
 
     private var mask: Int { slots.count &- 1 }
 
-    private func home(of key: UInt64) -> Int { Int(key >> 32) & mask }
+    private func home(of key: UInt64) -> Int { secret.mixed(key) & mask }
 
     private func tag(of key: UInt64) -> Int { Int(key & 0xffff_ffff) & ~mask }
 
