@@ -194,7 +194,7 @@ public final class Querier: Sendable {
             read.tenants.visible.isEmpty ? admission.settings.maximumEstimateLabelSize : .max
         for selector in plan.selectors {
             var estimate = FetchEstimate()
-            for selection in read.selections(selector.matchers, in: selector.range) {
+            for selection in try read.selections(selector.matchers, in: selector.range) {
                 try read.check()
                 estimate = try await estimate + selection.estimate(maximumLabelSize: limit)
             }

@@ -48,6 +48,52 @@ import Testing
         }
     }
 
+    @Test(arguments: 0..<4 as Range<UInt64>)
+    func `many matchers select what a test of every series does`(seed: UInt64) async throws {
+        var random = SeededGenerator(seed: seed)
+        let all: [Labels] = (0..<300).map {
+            Labels([("__name__", "m"), ("n", "\($0)"), ("v", $0 % 9 == 0 ? "" : "\($0 % 50)")])
+        }
+        let ingester = try await Self.fixture(all).ingester
+        for namedCount in [0, 5, 25] {
+            let named = try (0..<namedCount).map { _ in
+                let omitted = Int.random(in: 0..<50, using: &random)
+                let values = (0..<50).filter { $0 != omitted }.map { "\($0)" }
+                return try LabelMatcher(
+                    name: "v",
+                    operation: .matches,
+                    value: values.joined(separator: "|")
+                )
+            }
+            let excluded = try (0..<25).map { _ in
+                let value = "\(Int.random(in: 0..<300, using: &random))"
+                return try LabelMatcher(name: "n", operation: .notEqual, value: value)
+            }
+            let last = try LabelMatcher(name: "v", operation: .matches, value: "1.*")
+            let matchers = named + excluded + [last]
+            let request = SelectRequest(tenant: .anonymous, matchers: matchers, range: .all)
+            let expected = all.filter(matchers.allMatch).sorted()
+            #expect(try await ingester.series(request) == expected && !expected.isEmpty)
+        }
+    }
+
+    @Test func `the values that pass costly matchers are charged`() async throws {
+        let ingester = try await Self.fixture((0..<1000).map { ["__name__": "m", "n": "\($0)"] })
+            .ingester
+        let matchers = try ["[0-9]+", "\\d+", "[a-z]"].map {
+            try LabelMatcher(name: "n", operation: .matches, value: $0)
+        }
+        let charged = Mutex(0)
+        let found = try await AnswerMemory.charging { size in
+            charged.withLock { $0 += size }
+        } _: {
+            try await ingester.series(
+                SelectRequest(tenant: .anonymous, matchers: matchers, range: .all)
+            )
+        }
+        #expect(found.isEmpty && charged.withLock { $0 } >= 2 * 1000 * 16)
+    }
+
     @Test func `large series are read a few at a time, and a very large one is charged first`()
         async throws
     {

@@ -1,6 +1,12 @@
 internal import MetricsModel
 
 extension LabelIndex {
+    /// A search intersects the postings of at most this many matchers, and caches the results of at most this many.
+    ///
+    /// Each intersection runs under the head's lock, and each cache takes a byte for every value of its label. Further
+    /// matchers test each candidate directly, which happens in slices and needs no memory.
+    private static let usualMatcherCount = 16
+
     /// Returns the ascending serials of the series that may match `matchers` (the candidates), and the tests that each
     /// candidate still has to pass.
     ///
@@ -12,9 +18,13 @@ extension LabelIndex {
     ) -> (serials: [UInt32], tests: [PairTest]) {
         var named: [(pairs: [UInt32], count: Int, matcher: LabelMatcher)] = []
         var tests: [PairTest] = []
+        func test(_ matcher: LabelMatcher) {
+            let caches = tests.count < Self.usualMatcherCount
+            tests.append(PairTest(matcher, name(matcher.name), cachesVerdicts: caches))
+        }
         for matcher in matchers where !matcher.matchesEverything {
             guard !matcher.matchesEmpty, let literals = matcher.literals else {
-                tests.append(PairTest(matcher, name(matcher.name)))
+                test(matcher)
                 continue
             }
             let pairs = pairs(name: matcher.name, values: literals)
@@ -24,14 +34,14 @@ extension LabelIndex {
         named.sort { $0.count < $1.count }
         guard let first = named.first else { return scan(tests) }
         var serials = serials(with: first.pairs)
-        for other in named.dropFirst() {
-            if other.count / 8 <= serials.count {
+        for (index, other) in named.enumerated().dropFirst() {
+            if index < Self.usualMatcherCount, other.count / 8 <= serials.count {
                 serials =
                     other.pairs.count == 1
                     ? intersection(serials, with: other.pairs[0])
                     : Self.intersection(serials, self.serials(with: other.pairs))
             } else {
-                tests.append(PairTest(other.matcher, name(other.matcher.name)))
+                test(other.matcher)
             }
         }
         return (serials, tests)

@@ -67,15 +67,14 @@ public struct SeriesSearch: Sendable {
     }
 }
 
-/// Tests series against one matcher, and caches the result for each value of the matcher's label.
-///
-/// The matcher is evaluated only once for each value.
+/// Tests series against one matcher, and can cache the result for each value of the matcher's label.
 struct PairTest: Sendable {
     let matcher: LabelMatcher
     /// Number of the label name; nil if no series has the label.
     let name: UInt32?
     /// Whether a series without the label matches.
     let absentPasses: Bool
+    private let cachesVerdicts: Bool
     /// The verdict for each value, by its position among the values of the label name.
     private var verdicts: [Verdict] = []
 
@@ -85,7 +84,8 @@ struct PairTest: Sendable {
         case fails
     }
 
-    init(_ matcher: LabelMatcher, _ name: UInt32?) {
+    init(_ matcher: LabelMatcher, _ name: UInt32?, cachesVerdicts: Bool) {
+        self.cachesVerdicts = cachesVerdicts
         self.matcher = matcher
         self.name = name
         absentPasses = matcher.matchesEmpty
@@ -107,6 +107,7 @@ struct PairTest: Sendable {
     ) -> Bool {
         // Values may have been added since the search began.
         if verdicts.count <= Int(place) {
+            guard cachesVerdicts else { return matches(place: place, of: name, in: index) }
             let count = index.pairs.names[Int(name)].pairs.count
             verdicts += repeatElement(.unknown, count: count - verdicts.count)
         }
@@ -114,11 +115,16 @@ struct PairTest: Sendable {
         case .passes: return true
         case .fails: return false
         case .unknown:
-            let pair = index.pairs.names[Int(name)].pairs[Int(place)]
-            let value = index.pairs.pairs[Int(pair)].value
-            let passes = index.symbols.withBytes(of: value) { matcher.matches($0) }
+            let passes = matches(place: place, of: name, in: index)
             verdicts[Int(place)] = passes ? .passes : .fails
             return passes
+        }
+    }
+
+    private func matches(place: UInt32, of name: UInt32, in index: borrowing LabelIndex) -> Bool {
+        let pair = index.pairs.names[Int(name)].pairs[Int(place)]
+        return index.symbols.withBytes(of: index.pairs.pairs[Int(pair)].value) {
+            matcher.matches($0)
         }
     }
 }

@@ -20,6 +20,8 @@ struct HeadRead: Sendable {
     static let seriesPerSlice = 512
     /// The approximate number of bytes that a slice copies before they are charged.
     static let sliceSize = 1 << 20
+    /// The approximate size in bytes of one entry in the set of values that pass a costly matcher, including free slots.
+    private static let passingValueSize = 48
     /// The number of series for which it is worth starting another task.
     ///
     /// Copying the chunks of that many series in `range` takes about a millisecond.
@@ -37,7 +39,7 @@ struct HeadRead: Sendable {
     }
 
     /// - Parameter concurrency: The maximum number of threads of one search.
-    /// - Throws: `CancellationError`.
+    /// - Throws: `CancellationError`, and errors for a lack of memory.
     init(
         _ request: SelectRequest,
         of head: TenantHead,
@@ -85,10 +87,12 @@ struct HeadRead: Sendable {
                 scan = begin()
                 continue
             }
+            let count = passing.count
             try scan.forEachValue { value in
                 try Task.checkCancellation()
                 if matcher.matches(value) { passing.insert(LabelMatcher.hash(of: value)) }
             }
+            try AnswerMemory.charge((passing.count - count) * Self.passingValueSize)
             if !scan.isFinished { await Task.yield() }
         }
         return matcher.restricted(to: passing)

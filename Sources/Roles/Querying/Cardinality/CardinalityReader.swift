@@ -130,7 +130,7 @@ package struct CardinalityReader: Sendable {
                 memory: read.memory,
                 keepingLabels: keepingLabels
             )
-            for selection in read.selections(matchers, in: range) {
+            for selection in try read.selections(matchers, in: range) {
                 let tenant = tenants.isFederated ? selection.tenant : nil
                 try await selection.countedSeries { try count.add($0, of: tenant) }
             }

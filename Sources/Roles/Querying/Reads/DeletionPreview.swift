@@ -24,7 +24,7 @@ extension DeletionPreview {
             var preview = DeletionPreview()
             var seen: Set<Fingerprint> = []
             // Include samples that retention hides but has not removed yet, because a deletion removes them too.
-            for selection in selectors.flatMap({ read.storedSelections($0, in: range) }) {
+            for selection in try selectors.flatMap({ try read.storedSelections($0, in: range) }) {
                 let series = try await selection.samples(memory: read.memory)
                 try read.memory.charge(4 * MemoryLayout<Fingerprint>.stride * series.count)
                 let known = seen

@@ -93,7 +93,7 @@ package struct ListReader: Sendable {
     ) async throws -> [(name: String, entries: [MetricMetadata])] {
         try await gate.run(QuerySubject(.metadata, tenants, metric ?? "", in: range)) { read in
             var metrics: [ByteString: [MetricMetadata]] = [:]
-            for selection in read.storedSelections([], in: range) {
+            for selection in try read.storedSelections([], in: range) {
                 for (name, entries) in try await selection.metadata(of: metric) {
                     for entry in entries { metrics[name].add(entry) }
                 }
@@ -130,7 +130,7 @@ package struct ListReader: Sendable {
             try read.charge(list.selectors)
             var found: [[Element]] = []
             for selector in list.selectors.isEmpty ? [[]] : list.selectors {
-                for selection in read.selections(selector, in: list.range) {
+                for selection in try read.selections(selector, in: list.range) {
                     found.append(try await ask(selection.limited(to: list.limit)))
                 }
             }

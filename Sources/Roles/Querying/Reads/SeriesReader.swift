@@ -71,7 +71,7 @@ package struct SeriesReader: Sendable {
     ) async throws {
         // Sorts the series if they do not arrive in label order.
         let sorter = sorter(read)
-        for selection in read.running.selections(matchers, in: read.range) {
+        for selection in try read.running.selections(matchers, in: read.range) {
             let pass = try await limiter.run(for: read.running.scheduled.tenant) {
                 try await selection.pass(size: settings.readPartSize) { self.sorter(read) }
             }

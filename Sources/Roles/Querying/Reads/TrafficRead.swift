@@ -27,7 +27,9 @@ struct TrafficRead: TrafficStorage {
     }
 
     func removals(of selectors: [[LabelMatcher]], in range: TimeRange) async throws -> Removals {
-        let selections = selectors.flatMap { read.selectionsWithoutLossWarnings($0, in: range) }
+        let selections = try selectors.flatMap {
+            try read.selectionsWithoutLossWarnings($0, in: range)
+        }
         var (removals, tenants) = (Removals(), Set<TenantID>())
         let (cutoffs, memory) = (selections.map(\.cutoffs), memory)
         removals.cutoffs = cutoffs.flatMap(\.times)
@@ -56,7 +58,7 @@ struct TrafficRead: TrafficStorage {
         in range: TimeRange
     ) async throws -> [(range: TimeRange, sampleCount: Int)] {
         var blocks: [(range: TimeRange, sampleCount: Int)] = []
-        for selection in selectors.flatMap({ read.selections($0, in: range) }) {
+        for selection in try selectors.flatMap({ try read.selections($0, in: range) }) {
             blocks += try await selection.blockSampleCounts()
         }
         return blocks
@@ -66,7 +68,7 @@ struct TrafficRead: TrafficStorage {
         of selectors: [[LabelMatcher]],
         in range: TimeRange
     ) async throws -> Bool {
-        for selection in selectors.flatMap({ read.selections($0, in: range) })
+        for selection in try selectors.flatMap({ try read.selections($0, in: range) })
         where try await selection.hasRecentSamples() {
             return true
         }
@@ -95,7 +97,7 @@ struct TrafficRead: TrafficStorage {
         in range: TimeRange
     ) async throws -> [String] {
         var values: [String] = []
-        for selection in read.selections(matchers, in: range) {
+        for selection in try read.selections(matchers, in: range) {
             values += try await selection.labelValues(label)
         }
         return values
@@ -104,7 +106,7 @@ struct TrafficRead: TrafficStorage {
     func seriesLabels(_ matchers: [LabelMatcher], in range: TimeRange) async throws -> [Labels] {
         try read.check()
         var series: [Labels] = []
-        for selection in read.selectionsWithoutLossWarnings(matchers, in: range) {
+        for selection in try read.selectionsWithoutLossWarnings(matchers, in: range) {
             series += try await selection.series()
         }
         return series
@@ -116,7 +118,7 @@ struct TrafficRead: TrafficStorage {
     ) async throws -> [(Labels, [Exemplar])] {
         var found: [(Labels, [Exemplar])] = []
         do {
-            for selection in read.selections(matchers, in: range) {
+            for selection in try read.selections(matchers, in: range) {
                 found += try await selection.exemplars(limit: admission.settings.maximumExemplars)
                     .map { ($0.labels, $0.exemplars) }
             }

@@ -51,10 +51,16 @@ final class TenantRead: Sendable {
 
     // MARK: Reading
 
+    /// The most matchers of one selector; it bounds the work for each series while an ingester holds a lock.
+    private static let maximumMatcherCount = 1000
+
     /// Returns one selection for each tenant that the matchers select, limited to the series that the request may read.
-    func selections(_ matchers: [LabelMatcher], in range: TimeRange) -> [TenantSelection] {
+    func selections(
+        _ matchers: [LabelMatcher],
+        in range: TimeRange
+    ) throws(QueryError) -> [TenantSelection] {
         note([range])
-        return selections(matchers, in: range, fetcher)
+        return try selections(matchers, in: range, fetcher)
     }
 
     /// Returns selections like ``selections(_:in:)``, but data that was lost in `range` causes no warning.
@@ -63,15 +69,18 @@ final class TenantRead: Sendable {
     func selectionsWithoutLossWarnings(
         _ matchers: [LabelMatcher],
         in range: TimeRange
-    ) -> [TenantSelection] {
-        selections(matchers, in: range, fetcher)
+    ) throws(QueryError) -> [TenantSelection] {
+        try selections(matchers, in: range, fetcher)
     }
 
     /// The selections including samples that retention hides but has not removed, for requests about what is stored.
-    func storedSelections(_ matchers: [LabelMatcher], in range: TimeRange) -> [TenantSelection] {
+    func storedSelections(
+        _ matchers: [LabelMatcher],
+        in range: TimeRange
+    ) throws(QueryError) -> [TenantSelection] {
         var fetcher = fetcher
         fetcher.retention = .forever
-        return selections(matchers, in: range, fetcher)
+        return try selections(matchers, in: range, fetcher)
     }
 
     /// Options for a fetch whose warnings become those of this request.
@@ -93,7 +102,13 @@ final class TenantRead: Sendable {
         _ matchers: [LabelMatcher],
         in range: TimeRange,
         _ fetcher: Fetcher
-    ) -> [TenantSelection] {
+    ) throws(QueryError) -> [TenantSelection] {
+        guard matchers.count <= Self.maximumMatcherCount else {
+            throw .limit(
+                "a selector has \(matchers.count) matchers, and may have \(Self.maximumMatcherCount); "
+                    + "combine them into a regular expression"
+            )
+        }
         let (names, own) = tenants.pruned(matchers)
         // The matchers are interrupted when the request is cancelled or times out, and then give wrong answers. That is
         // safe, because `ReadGate` discards the result of such a request.

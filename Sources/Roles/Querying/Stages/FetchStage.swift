@@ -215,7 +215,7 @@ struct FetchStage: Sendable {
                 let (series, warnings) = try await metric.series(for: selector, from: storage)
                 return CountedTraffic(series: series, warnings: warnings)
             }
-            let selections = read.selections(selector.matchers, in: selector.range)
+            let selections = try read.selections(selector.matchers, in: selector.range)
             let source: any SizedSource
             if let labels = selector.countedBy, let selection = selections.first,
                 let groups = try await groupCounts(of: selection, by: labels, options, memory)

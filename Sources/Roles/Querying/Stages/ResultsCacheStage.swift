@@ -127,7 +127,8 @@ struct ResultsCacheStage: Sendable {
             return selectors.reduce(selectors[0].range) { $0.union($1.range) }
         }
         let range = ranges.reduce(ranges[0]) { $0.union($1) }
-        guard let version = await query.read.storedSelections([], in: range).first?.version() else {
+        guard let version = try await query.read.storedSelections([], in: range).first?.version()
+        else {
             return nil
         }
         let retention = retentionView(of: query)

@@ -130,7 +130,7 @@ struct SplitStage: Sendable {
         var size = (series: 0, samples: 0)
         do {
             for selector in piece.plan.selectors {
-                for selection in piece.read.selections(selector.matchers, in: selector.range) {
+                for selection in try piece.read.selections(selector.matchers, in: selector.range) {
                     let memory = piece.read.memory.part()
                     for one in try await selection.storedSeries(
                         use: selector.summaryUse,

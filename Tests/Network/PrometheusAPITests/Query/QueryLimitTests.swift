@@ -184,4 +184,14 @@ import Testing
             #expect(try await client.post("/api/v1/query", "query=" + query).status == 200)
         }
     }
+
+    @Test(arguments: ["query?query=", "series?match[]=", "labels?match[]="])
+    func `a selector may have a thousand matchers`(path: String) async throws {
+        func selector(_ count: Int) -> String {
+            let matchers = (1..<count).map { $0 % 2 == 0 ? "job!=%22x\($0)%22" : "job=%22a%22" }
+            return "up%7B" + matchers.joined(separator: ",") + "%7D"
+        }
+        try await expect(path + selector(1000), 200, "job") { _ in }
+        try await expect(path + selector(1001), 422, "1001 matchers") { _ in }
+    }
 }
