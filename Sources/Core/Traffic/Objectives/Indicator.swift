@@ -16,16 +16,20 @@ package struct Indicator: Sendable {
     /// edited.
     package let recording: Recording
     /// The size in bytes of the names, selectors or queries that define the indicator.
-    let textSize: Int
+    private let textSize: Int
 
     /// The placeholder that queries use for the duration of a range selector.
     package static let window = "{{.window}}"
     /// How far back a new indicator is recorded, in milliseconds; older events are counted from the raw series.
     static let reach = 400 * Slots.day
-    /// The maximum size of a query in bytes.
+    /// The maximum size of a selector or query in bytes.
     ///
     /// It limits the cost of checking a query, because the checks may format the operands at every nesting level.
     private static let maximumQuerySize = 16 << 10
+    /// The maximum size in bytes of the compiled regular expressions of a query; a literal of ``maximumQuerySize`` fits.
+    ///
+    /// Rewriting a query compiles its regular expressions again for each copy of an operand.
+    private static let maximumProgramSize = 512 << 10
     private static let metric = Recording.prefix + "events"
 
     private init(
@@ -71,7 +75,7 @@ package struct Indicator: Sendable {
 
     /// Counts the observations of a classic or native histogram; those above `bound` are bad.
     package init(histogram text: String, atMost bound: Double, by grouping: [String]) throws {
-        guard case .vectorSelector(let selector) = try Parser.parse(text, features: .standard),
+        guard case .vectorSelector(let selector) = try Self.parse(text, features: .standard),
             selector.isPlain,
             !selector.matchers.contains(where: { $0.name == "le" }),
             TrafficMetric(selector.matchers) == nil
@@ -153,16 +157,13 @@ package struct Indicator: Sendable {
     ) throws -> Expression {
         let range = DurationText.text(milliseconds: length ?? Recording.interval)
         let filled = text.replacing(/\{\{-? *\.window *-?\}\}/, with: range)
-        let expression = try Parser.parse(filled, features: features)
+        let expression = try parse(filled, features: features)
         guard filled.utf8.count == text.utf8.count else {
             guard grouping.isEmpty else {
                 throw TrafficError("by is for selectors; a query groups its own result")
             }
             guard expression.valueType == .vector else {
                 throw TrafficError("the result must be an instant vector")
-            }
-            guard filled.utf8.count <= maximumQuerySize else {
-                throw TrafficError("a query may have \(maximumQuerySize >> 10) KiB at most")
             }
             try TrafficMetric.checkUses(in: expression)
             return expression
@@ -176,6 +177,27 @@ package struct Indicator: Sendable {
             features: features
         )
     }
+
+    /// Parses a selector or a query that a user has written, and checks its size.
+    private static func parse(_ text: String, features: LanguageFeatures) throws -> Expression {
+        guard text.utf8.count <= maximumQuerySize else {
+            throw TrafficError("a selector or query may have \(maximumQuerySize >> 10) KiB at most")
+        }
+        let expression = try Parser.parse(text, features: features)
+        guard programSize(of: expression.selectors) <= maximumProgramSize else {
+            throw TrafficError(
+                "the regular expressions may take \(maximumProgramSize >> 10) KiB at most when compiled"
+            )
+        }
+        return expression
+    }
+
+    private static func programSize(of selectors: [[LabelMatcher]]) -> Int {
+        selectors.joined().reduce(0) { $0 + $1.programSize }
+    }
+
+    /// The approximate memory size in bytes, including the parsed queries and their regular expressions.
+    var memorySize: Int { 16 * textSize + Self.programSize(of: selectors) }
 
     /// The selectors of the stored series from which the indicator counts its events.
     package var selectors: [[LabelMatcher]] { recording.sources }

@@ -38,7 +38,7 @@ package struct Objective: Sendable {
 
     /// The approximate memory size in bytes, including the parsed queries.
     package var memorySize: Int {
-        4096 + 2 * description.utf8.count + 16 * indicator.textSize * (1 + shortIndicators.count)
+        4096 + 2 * description.utf8.count + indicator.memorySize * (1 + shortIndicators.count)
     }
 
     /// The share of events that may be bad.

@@ -54,7 +54,8 @@ extension RuleFileReader {
         let rules = rules(of: &objective, node)
         guard problemCount == before else { return RuleGroup(name: name) }
         warnOfReplacedLabels(in: objective, rules, at: node)
-        for length in objective.windows.sorted() where indicator.isTooCoarse(for: length) {
+        for length in objective.windows.sorted()
+        where indicator.isTooCoarse(for: length) && !stops(at: node) {
             objective.shortIndicators[length] = self.indicator(of: node, over: length)
         }
         let times = ["name", "interval", "query_offset"].map { ($0, node.value(ByteString($0))) }

@@ -21,6 +21,10 @@ import Traffic
         ("total: a, target: 99", "total with good or bad"),
         ("total: 'rate(a[5m])', bad: b, target: 99", "total: it must be a selector"),
         ("histogram: a, at_most: 1s, target: 99", "at_most: it must be a number"),
+        (#"total: 'a{b=~`\pL{50}`}', bad: b, target: 99"#, "512 KiB at most"),
+        (#"error_ratio: 'rate(a{b=~`\pL{50}`}[{{.window}}])', target: 99"#, "512 KiB at most"),
+        (#"histogram: 'a{b=~`\pL{50}`}', at_most: 1, target: 99"#, "512 KiB at most"),
+        ("total: \(String(repeating: "a", count: 17_000)), bad: b, target: 99", "16 KiB at most"),
         ("workload: b, target: 99, alerts: [{alert: A}]", "either expr"),
     ])
     func `a mistake is named with its place`(fields: String, message: String) {
@@ -94,6 +98,14 @@ import Traffic
                 #expect(try RuleGroupDocument(yaml: document.yaml).yaml == document.yaml)
             }
         }
+    }
+
+    @Test func `the size of an objective includes its regular expressions`() throws {
+        let sizes = try ["a", #"a{b=~`\pL{15}`}"#].map {
+            try RuleGroupDocument(yaml: "{name: o, target: 99, total: '\($0)', bad: b}").group
+                .memorySize
+        }
+        #expect(sizes[1] > sizes[0] + 300_000)
     }
 
     @Test func `no further objective of a file is built once its memory is refused`() {
