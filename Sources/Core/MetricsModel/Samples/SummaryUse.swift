@@ -58,8 +58,8 @@ package struct SummaryUse: Sendable, Hashable {
         package static let pairs = Needs(rawValue: 2)
         /// The sum of the omitted samples.
         ///
-        /// A read for ``SummaryFact/nothing`` then returns the sum of each omitted run as one extra sample. Samples are
-        /// omitted only if their sum is exact in any order of addition.
+        /// If the read's ``SummaryFact`` is `nothing`, each run of omitted samples is returned as one extra sample that
+        /// holds their sum. Samples are omitted only if their sum is exact in any order of addition.
         package static let sums = Needs(rawValue: 4)
         /// The start timestamps; with this option, samples are omitted only where the start timestamp does not change.
         package static let starts = Needs(rawValue: 8)
