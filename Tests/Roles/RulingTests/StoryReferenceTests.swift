@@ -202,7 +202,7 @@ struct StoryRun {
         for group in groups {
             var state = states[group.name] ?? GroupState()
             state.adapt(to: group)
-            state.takeOver(departed)
+            state.takeOver(RuleStatePool(departed))
             states[group.name] = state
         }
     }

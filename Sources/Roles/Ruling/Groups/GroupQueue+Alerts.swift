@@ -55,12 +55,13 @@ extension GroupQueue {
     {
         let departed = departed.filter { $0.state.alerts.alerts.contains { $0.state == .firing } }
         guard !departed.isEmpty else { return [] }
-        let present = groups.filter { $0.key.tenant == tenant }.flatMap(\.value.rules)
+        let names = Set(departed.map { ByteString($0.state.name) })
+        let present = Set(
+            groups.filter { $0.key.tenant == tenant }.flatMap(\.value.rules)
+                .filter { names.contains(ByteString($0.name)) }.map { RuleState($0).identity }
+        )
         return departed.map(\.state).flatMap { state -> [AlertNotification] in
-            let hasMoved = present.contains {
-                $0.name.hasSameBytes(as: state.name) && RuleState($0).isSameRule(as: state)
-            }
-            guard !hasMoved else { return [] }
+            guard !present.contains(state.identity) else { return [] }
             var alerts = state.alerts.alerts.filter { $0.state == .firing }
             for index in alerts.indices {
                 (alerts[index].state, alerts[index].resolvedAt) = (.inactive, now)

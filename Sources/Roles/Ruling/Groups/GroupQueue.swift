@@ -226,8 +226,9 @@ package struct GroupQueue: Sendable {
         let departed = states.sorted { $0.key < $1.key }.flatMap { key, state in
             state.departures(from: groups[key])
         }
+        let pool = RuleStatePool(departed)
         for (key, entry) in entries where key.tenant == tenant && entry.awaitsAlerts {
-            entries[key]?.state.takeOver(departed)
+            entries[key]?.state.takeOver(pool)
             entries[key]?.awaitsAlerts = false
         }
     }

@@ -58,19 +58,20 @@ package struct GroupState: Sendable, Equatable, Codable {
     /// A rule is recognised by its name and labels, so it keeps its state if its other fields or its position change.
     /// Among rules with the same name and labels, those with the same expression and `for` are matched first.
     package mutating func adapt(to group: RuleGroup) {
-        var old = rules
         let fresh = group.rules.map(RuleState.init)
-        func take(_ isMatch: (RuleState) -> Bool) -> RuleState? {
-            old.firstIndex(where: isMatch).map { old.remove(at: $0) }
+        // This method is also called after each evaluation, when the group has rarely changed.
+        let isCurrent = rules.elementsEqual(fresh) {
+            $0.digest == $1.digest && $0.identity == $1.identity
         }
-        let unchanged = fresh.map { new in
-            take { $0.digest == new.digest && new.isSameRule(as: $0) }
-        }
+        guard !isCurrent else { return }
+        var pool = RuleStatePool(rules)
+        let unchanged = fresh.map { pool.take(unchanged: $0) }
         rules = zip(fresh, unchanged).map { new, known in
-            var state = known ?? take(new.isSameRule) ?? new
+            var state = known ?? pool.take(same: new) ?? new
             state.digest = new.digest
             return state
         }
+        let old = pool.rest
         abandoned += old.flatMap(\.written)
         departed += old.filter { !$0.alerts.active.isEmpty }
             .map { DepartedRule(state: $0, lastSlot: lastSlot ?? 0) }
@@ -86,13 +87,10 @@ package struct GroupState: Sendable, Equatable, Codable {
     }
 
     /// Lets rules that are new in the group keep the alerts that they had in other groups.
-    package mutating func takeOver(_ departed: [DepartedRule]) {
-        var departed = departed.sorted { $0.lastSlot > $1.lastSlot }
+    package mutating func takeOver(_ departed: RuleStatePool) {
+        var departed = departed
         for (index, rule) in rules.enumerated() where rule.mayHaveEarlierAlerts {
-            let candidates = departed.indices.filter { departed[$0].state.isSameRule(as: rule) }
-            let place =
-                candidates.first { departed[$0].state.digest == rule.digest } ?? candidates.first
-            if let place { rules[index] = departed.remove(at: place).state }
+            rules[index] = departed.take(unchanged: rule) ?? departed.take(same: rule) ?? rule
         }
     }
 

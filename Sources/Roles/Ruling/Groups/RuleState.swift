@@ -57,10 +57,15 @@ package struct RuleState: Sendable, Equatable, Codable {
         digest = GroupVersion.digest(of: [rule.expression, "\(rule.pendingTime)"])
     }
 
-    func isSameRule(as other: RuleState) -> Bool {
-        kind == other.kind && ByteString(name) == ByteString(other.name) && labels == other.labels
-    }
+    var identity: Identity { Identity(kind: kind, name: ByteString(name), labels: labels) }
 
     /// Whether this is an alerting rule that is new in its group, and so could have had alerts in another group.
     var mayHaveEarlierAlerts: Bool { kind == .alerting && evaluatedAt == nil }
+
+    /// The fields by which a rule is recognised after its group has changed.
+    struct Identity: Hashable {
+        let kind: Rule.Kind
+        let name: ByteString
+        let labels: TextMap
+    }
 }
