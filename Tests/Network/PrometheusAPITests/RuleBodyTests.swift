@@ -21,10 +21,10 @@ import Testing
     ])
     func `no regular expression is compiled after the time limit`(yaml: String) throws {
         #expect(
-            try RuleBody.parse(yaml, RequestMemory(), within: .seconds(600)).documents.count == 1
+            try RuleBody.parse(yaml, RequestMemory(), withinSeconds: 600).documents.count == 1
         )
         let error = #expect(throws: APIError.self) {
-            try RuleBody.parse(yaml, RequestMemory(), within: .zero)
+            try RuleBody.parse(yaml, RequestMemory(), withinSeconds: 0)
         }
         #expect(error?.message.hasPrefix("checking the rules takes more than 0 seconds") == true)
     }

@@ -8,8 +8,10 @@ internal import Scheduling
 enum RuleBody {
     /// The maximum number of bytes of a body.
     static let maximumSize = 4 << 20
-    /// The time after which the parsing of a body is stopped; ordinary rules of the maximum size need about a second.
-    static let timeLimit = Duration.seconds(10)
+    /// The CPU time after which the parsing of a body is stopped, so that a busy machine refuses no ordinary rules.
+    ///
+    /// Ordinary rules of the maximum size need less than three seconds.
+    static let timeLimitSeconds: Int64 = 10
 
     static func text(of request: Request, _ context: APIContext) async throws -> String {
         guard
@@ -32,24 +34,24 @@ enum RuleBody {
     static func parse(
         _ yaml: String,
         _ memory: RequestMemory,
-        within limit: Duration = timeLimit
+        withinSeconds limit: Int64 = timeLimitSeconds
     ) throws -> (documents: [RuleGroupDocument], warnings: [RuleProblem]) {
-        let deadline = ContinuousClock.now + limit
+        let deadline = TenantThreads.threadTime + limit * 1_000_000_000
         var shortage: (any Error)?
         do throws(RuleFileError) {
             return try RuleGroupDocument.posted(yaml) { size in
                 do { try memory.take(size, for: .requests) } catch { shortage = error }
                 return shortage == nil
             } hasToStop: {
-                Task.isCancelled || ContinuousClock.now >= deadline
+                Task.isCancelled || TenantThreads.threadTime >= deadline
             }
         } catch {
             if let shortage { throw shortage }
             try Task.checkCancellation()
-            guard ContinuousClock.now < deadline else {
+            guard TenantThreads.threadTime < deadline else {
                 throw APIError(
                     .badData,
-                    "checking the rules takes more than \(limit.components.seconds) seconds; "
+                    "checking the rules takes more than \(limit) seconds of CPU time; "
                         + "send fewer rules in one request, or use simpler regular expressions"
                 )
             }

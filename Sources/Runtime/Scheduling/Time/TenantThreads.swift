@@ -110,7 +110,7 @@ package final class TenantThreads: Sendable {
     }
 
     /// The CPU time of the current thread, in nanoseconds.
-    private static var threadTime: Int64 {
+    package static var threadTime: Int64 {
         var time = timespec()
         clock_gettime(CLOCK_THREAD_CPUTIME_ID, &time)
         return Int64(time.tv_sec) * 1_000_000_000 + Int64(time.tv_nsec)
