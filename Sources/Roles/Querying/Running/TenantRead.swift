@@ -105,7 +105,7 @@ final class TenantRead: Sendable {
     ) throws(QueryError) -> [TenantSelection] {
         guard matchers.count <= Self.maximumMatcherCount else {
             throw .limit(
-                "a selector has \(matchers.count) matchers, and may have \(Self.maximumMatcherCount); "
+                "a selector has \(matchers.count) matchers including the metric name, and may have \(Self.maximumMatcherCount); "
                     + "combine them into a regular expression"
             )
         }
