@@ -8,9 +8,10 @@ internal import Scheduling
 enum RuleBody {
     /// The maximum number of bytes of a body.
     static let maximumSize = 4 << 20
-    /// The CPU time after which the parsing of a body is stopped, so that a busy machine refuses no ordinary rules.
+    /// The CPU time after which the parsing of a body is stopped.
     ///
-    /// Ordinary rules of the maximum size need less than three seconds.
+    /// Ordinary rules of the maximum size need about three seconds. The limit is not in wall time, because a busy
+    /// machine would then refuse them.
     static let timeLimitSeconds: Int64 = 10
 
     static func text(of request: Request, _ context: APIContext) async throws -> String {
