@@ -67,7 +67,7 @@ extension HTTPServer.Parts {
                 "Configuration of rules",
                 on: [.querier],
                 note:
-                    "This is the ruler API of Cortex and Mimir, so cortextool, mimirtool and Grafana can use it. Groups from files in rules.directory are read-only. GET /api/v1/rules returns Prometheus' JSON instead of YAML if the request accepts only JSON, has a parameter of Prometheus' rules API, or comes from Grafana.",
+                    "This is the ruler API of Cortex and Mimir, so cortextool, mimirtool and Grafana can use it. Groups from files in `rules.directory` are read-only. `GET /api/v1/rules` returns Prometheus' JSON instead of YAML in three cases: the request comes from Grafana, it has a parameter of Prometheus' rules API, or its `Accept` header names `application/json` but not YAML.",
                 ruleConfiguration?.routes(beside: rules)
             ),
             RouteSection(

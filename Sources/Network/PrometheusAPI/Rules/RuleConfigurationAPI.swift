@@ -69,8 +69,9 @@ package struct RuleConfigurationAPI: Sendable {
                 [.get],
                 "",
                 """
-                Lists the rule groups of the tenant as YAML, by namespace. Parameters other than source and objectives \
-                apply only if the response is in Prometheus' JSON format.
+                Lists the rule groups of the tenant as YAML, by namespace. Only the parameters `source` and \
+                `objectives` affect this list. The other parameters work only at `/api/v1/rules`, where they switch \
+                the response to Prometheus' JSON format.
                 """,
                 parameters: [
                     .init("source", "`api` omits the groups from files in `rules.directory`"),
@@ -196,7 +197,10 @@ package struct RuleConfigurationAPI: Sendable {
         parameters: [Route.Parameter] = [],
         _ handler: @escaping @Sendable (Call) async throws -> Response
     ) -> Route {
-        Route(
+        let readAnswers: KeyValuePairs<Int, String> =
+            path.contains("{group}")
+            ? [200: "YAML", 404: "the group does not exist"] : [200: "YAML"]
+        return Route(
             methods,
             Self.bases.map { $0 + path },
             for: .tenant,
@@ -204,8 +208,7 @@ package struct RuleConfigurationAPI: Sendable {
             summary,
             parameters: parameters,
             answers: methods == [.get]
-                ? [200: "YAML", 404: "the path names a group that does not exist"]
-                : [202: "the change is stored; it takes effect within some seconds"],
+                ? readAnswers : [202: "the change is stored; it takes effect within some seconds"],
             // Send errors as plain text, because tools show the whole response body to the user.
             failure: { error, _ in .text(failure: error) },
             handler: { try await handler(Call(request: $0, context: $1, tenant: try $1.tenant)) }
