@@ -1,4 +1,6 @@
-/// Arithmetic for a duration in seconds, in `[…]` or after `offset`.
+/// An arithmetic expression that gives a duration, such as `5m * 2` in `x[5m * 2]` or `x offset (5m * 2)`.
+///
+/// Its value is a number of seconds.
 public indirect enum DurationExpression: Sendable {
     case number(NumberLiteral)
     case operation(DurationOperation)

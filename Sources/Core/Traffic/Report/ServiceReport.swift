@@ -13,7 +13,7 @@ package struct ServiceReport: Sendable {
     package var traceService = ""
     private let range: ClosedRange<Int64>
 
-    /// The maximum number of other workloads of the same app whose durations are read.
+    /// A report on one workload also reads the latency of at most this many other workloads of the same app.
     private static let maximumSiblings = 8
 
     package init(range: ClosedRange<Int64>) { self.range = range }

@@ -65,8 +65,8 @@ final class StrayWriteGate: Sendable {
         guard state.withLock({ $0.hasStore && !$0.asking.contains(tenant) }), isSkipped(by: tenant)
         else { return }
         let since = state.withLock { announcedSince($0) }
-        // Admit the write once the lease has been held for two intervals. A querier relies on its last read of the
-        // leases for at most that long, so by then no querier skips this ingester; see `ShardRounds`.
+        // Queriers read the leases once per `leases.interval`, and rely on one read for at most two intervals; see
+        // `ShardRounds`. If the lease has been held for longer than that, no querier skips this ingester any more.
         if let since, clock.uptime - since > 2 * leases.interval.milliseconds { return }
         if since == nil {
             guard (try? await watch.refreshNow()) != nil, isSkipped(by: tenant),

@@ -3,7 +3,8 @@ internal import MetricsModel
 
 /// Follows the retirement marks in the bucket, to decide whether a recovery can do without an object.
 ///
-/// An object counts as replaced if every path along the marks ends at a usable object that has no mark. A recovery
+/// An object's mark lists its successors, which are the objects that replaced it. Successors may have marks too. A
+/// marked object counts as replaced if every chain of successors ends at a usable object that has no mark. A recovery
 /// never retires an object that has no mark, so the result does not depend on the order in which the recovery handles
 /// objects.
 struct RetirementMarks: Sendable {
