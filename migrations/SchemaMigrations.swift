@@ -44,6 +44,7 @@ public enum SchemaMigrations {
         ("imports", Files._028_imports_postgres_sql, Files._028_imports_sqlite_sql),
         ("zones", Files._029_zones_postgres_sql, Files._029_zones_sqlite_sql),
         ("uploads", Files._030_uploads_postgres_sql, Files._030_uploads_sqlite_sql),
+        ("stalled", Files._031_stalled_postgres_sql, Files._031_stalled_sqlite_sql),
     ]
 
     public static let postgres = steps.enumerated().map { index, step in

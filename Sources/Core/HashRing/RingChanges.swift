@@ -1,8 +1,8 @@
 /// An incremental update for a process that has read the ring before; its size does not grow with the ring.
 ///
 /// Heartbeats update every row constantly, so rows are selected by content, not by modification time. Only members that
-/// are not *steady* are read. A member is steady if it is active, has a recent heartbeat and no ``LogGap``, has
-/// reported the age of its oldest unflushed write, and has not recently joined or returned.
+/// are not *steady* are read. A member is steady if it is active, has a recent heartbeat, has neither a ``LogGap``
+/// nor ``StalledFlushes``, has reported the age of its oldest unflushed write, and has not recently joined or returned.
 public struct RingChanges: Sendable, Equatable {
     /// Selects the members to read; times are milliseconds.
     public struct Request: Sendable, Equatable {
@@ -23,7 +23,7 @@ public struct RingChanges: Sendable, Equatable {
 
         public func isSteady(_ member: RingMember) -> Bool {
             member.state == .active && member.heartbeatAge <= heartbeatAge && member.gap == nil
-                && member.unstoredAge != nil
+                && member.unstoredAge != nil && member.stalled == nil
                 && member.placedAge ?? member.registeredAge ?? 0 >= registeredAge
         }
     }

@@ -72,6 +72,8 @@ public struct RingMember: Sendable, Equatable {
     ///
     /// The bound is derived from an earlier heartbeat or from the member's registration.
     package var formerUnstoredAge: Int64?
+    /// The tenants whose flushes fail on the member; nil if it reports none.
+    package var stalled: StalledFlushes?
     /// The settings of the member on which other processes depend; nil if an earlier version of Engram registered the
     /// member.
     package var settings: SharedSettings?
@@ -107,7 +109,7 @@ public struct RingMember: Sendable, Equatable {
     }
 
     /// Whether two rows produce the same ring, which is the case if they differ only in their ages, ``logStamp``,
-    /// ``gap`` and ``deletionsSeen``.
+    /// ``gap``, ``stalled`` and ``deletionsSeen``.
     public func isPlaced(as other: RingMember) -> Bool {
         var other = other
         other.heartbeatAge = heartbeatAge
@@ -119,6 +121,7 @@ public struct RingMember: Sendable, Equatable {
         other.placedAge = placedAge
         other.zoneAge = zoneAge
         other.formerUnstoredAge = formerUnstoredAge
+        other.stalled = stalled
         return self == other
     }
 }

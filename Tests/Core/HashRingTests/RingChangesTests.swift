@@ -63,7 +63,10 @@ import Testing
                     (rows[index].epoch, rows[index].address) = (rows[index].epoch + 1, "\(turn)")
                 case 3: rows[index].state = .readOnly
                 case 4: rows[index].gap = LogGap(startAge: 2, endAge: 1)
-                case 5...9: (rows[index].state, rows[index].gap) = (.active, nil)
+                case 5...9:
+                    (rows[index].state, rows[index].gap, rows[index].stalled) = (.active, nil, nil)
+                case 10:
+                    rows[index].stalled = StalledFlushes(tenants: ["t"], othersUnstoredAge: 0)
                 default: rows[index].unstoredAge = 0
                 }
             }
@@ -74,7 +77,7 @@ import Testing
             #expect(copy.count == rows.count)
             #expect(
                 zip(copy, rows).allSatisfy {
-                    $0.isPlaced(as: $1) && $0.gap == $1.gap
+                    $0.isPlaced(as: $1) && $0.gap == $1.gap && $0.stalled == $1.stalled
                         && $0.unstoredAge ?? 0 >= $1.unstoredAge ?? 0
                         && ($0.heartbeatAge > 15_000) == ($1.heartbeatAge > 15_000)
                 }

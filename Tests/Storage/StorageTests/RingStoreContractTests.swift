@@ -67,6 +67,35 @@ import Testing
         }
     }
 
+    @Test(arguments: StoreKind.available)
+    func `stalled tenants are read until a heartbeat or a registration clears them`(
+        kind: StoreKind
+    ) async throws {
+        try await kind.withStore { store in
+            let request = RingChanges.Request(heartbeatAge: 600_000, registeredAge: -1000)
+            let tenants = ["it's", "null", String(repeating: "x", count: 150)]
+            var row = try await store.register(member("a", tokens: [1]))
+            (row.state, row.unstoredAge) = (.active, 9_000_000)
+            for registers in [false, true] {
+                row.stalled = StalledFlushes(tenants: tenants, othersUnstoredAge: 1_000_000)
+                try await store.heartbeat(row)
+                for read in [try await store.members(), try await store.changes(request).members] {
+                    let stalled = try #require(read.first?.stalled)
+                    #expect(stalled.tenants == tenants)
+                    #expect((1_000_000..<1_600_000).contains(stalled.othersUnstoredAge))
+                }
+                row.stalled = nil
+                if registers {
+                    _ = try await store.register(row)
+                } else {
+                    try await store.heartbeat(row)
+                }
+                #expect(try await store.members().map(\.stalled) == [nil])
+                #expect(try await store.changes(request).members.isEmpty)
+            }
+        }
+    }
+
     @Test(arguments: StoreKind.available, [MemberState.readOnly, .leaving, .active])
     func `a place in shards is as old as the row, unless the member has given it up since`(
         kind: StoreKind,

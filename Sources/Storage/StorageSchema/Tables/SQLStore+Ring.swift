@@ -35,13 +35,14 @@ extension SQLStore {
                     log_id = excluded.log_id, log_stamp = excluded.log_stamp,
                     replication_factor = excluded.replication_factor, poll_interval = excluded.poll_interval,
                     heartbeat_interval = excluded.heartbeat_interval,
+                    stalled_tenants = null, others_stored_through = null,
                     gap_start = excluded.gap_start, gap_end = excluded.gap_end, \(Self.history(of: member))
                 returning \(RingMember.columns), tokens, deletions_seen
                 """
             ) { row in
                 var member = try RingMember(row)
-                member.tokens = try row.tokens(20)
-                member.deletionsSeen = try row.optionalInteger(21)
+                member.tokens = try row.tokens(22)
+                member.deletionsSeen = try row.optionalInteger(23)
                 return member
             }
             return rows[0]
@@ -75,11 +76,15 @@ extension SQLStore {
         let tokens: SQLStatement = withTokens ? "tokens = \(.tokens(member.tokens))," : ""
         let condition: SQLStatement =
             withTokens ? "" : "and state <> \(MemberState.pending.rawValue)"
+        let stalledTenants: SQLStatement =
+            member.stalled.map { "\($0.tenants.joined(separator: ","))" } ?? "null"
         return try connection.execute(
             """
             update ring_members set state = \(member.state.rawValue), \(tokens)
                 heartbeat_at = \(.now), deletions_seen = \(member.deletionsSeen),
                 stored_through = \(.ago(milliseconds: member.unstoredAge)), log_stamp = \(member.logStamp),
+                stalled_tenants = \(stalledTenants),
+                others_stored_through = \(.ago(milliseconds: member.stalled?.othersUnstoredAge)),
                 gap_start = \(.ago(milliseconds: member.gap?.startAge)),
                 gap_end = \(.ago(milliseconds: member.gap?.endAge)), \(history(of: member))
             where instance = \(member.instance) and epoch = \(member.epoch) \(condition)
@@ -211,7 +216,7 @@ extension SQLStore {
                 ), marked as materialized (
                     select ring_members.*, state = 'ACTIVE' and heartbeat_at >= beaten and gap_start is null
                         and stored_through is not null and coalesce(placed_at, registered_at) <= registered
-                        and instance not in (\(named)) as is_steady
+                        and stalled_tenants is null and instance not in (\(named)) as is_steady
                     from ring_members, limits
                 ), rest as (
                     select count(*) as members, cast(coalesce(sum(epoch), 0) as bigint) as epochs,
@@ -224,10 +229,10 @@ extension SQLStore {
                 """
             ) { row -> (member: RingMember?, rest: RingChanges.Rest) in
                 var rest = RingChanges.Rest()
-                rest.count = try row.count(20)
-                rest.epochSum = try row.integer(21)
-                rest.heartbeatAge = try row.age(22)
-                rest.unstoredAge = try row.age(23)
+                rest.count = try row.count(22)
+                rest.epochSum = try row.integer(23)
+                rest.heartbeatAge = try row.age(24)
+                rest.unstoredAge = try row.age(25)
                 return (try row.optionalInteger(5) == nil ? nil : try RingMember(row), rest)
             }
             var members = rows.compactMap(\.member)
@@ -316,7 +321,8 @@ extension RingMember {
         \(.age(of: "stored_through")), (select id from cluster), coalesce(log_id, ''),
         \(.age(of: "registered_at")), \(.age(of: "gap_start")), \(.age(of: "gap_end")), log_stamp,
         \(.age(of: "coalesce(placed_at, registered_at)")), replication_factor, poll_interval, heartbeat_interval,
-        \(.age(of: "zone_since")), \(.age(of: "coalesce(was_stored_through, registered_at)"))
+        \(.age(of: "zone_since")), \(.age(of: "coalesce(was_stored_through, registered_at)")),
+        \(.age(of: "others_stored_through")), stalled_tenants
         """
 
     fileprivate init(_ row: any SQLRow) throws {
@@ -348,6 +354,12 @@ extension RingMember {
                 replicationFactor: try row.count(15),
                 pollInterval: try row.integer(16),
                 heartbeatInterval: try row.integer(17)
+            )
+        }
+        if try row.optionalInteger(20) != nil {
+            stalled = StalledFlushes(
+                tenants: try row.text(21).split(separator: ",").map(String.init),
+                othersUnstoredAge: try row.age(20)
             )
         }
         if try row.optionalInteger(11) != nil {

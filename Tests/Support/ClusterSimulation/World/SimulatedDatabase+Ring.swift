@@ -16,6 +16,7 @@ extension SimulatedDatabase {
         }
         departed[member.instance] = nil
         member.cluster = "simulated"
+        member.stalled = nil
         let (placedAt, former) = (placedAt(member.instance), members[member.instance])
         members[member.instance] = MemberRow(
             member: member,
@@ -42,6 +43,7 @@ extension SimulatedDatabase {
         members[member.instance]?.member.tokens = member.tokens
         members[member.instance]?.member.deletionsSeen = member.deletionsSeen
         members[member.instance]?.member.gap = member.gap
+        members[member.instance]?.member.stalled = member.stalled
         members[member.instance]?.member.logStamp = member.logStamp
         members[member.instance]?.heartbeatAt = now
         members[member.instance]?.storedThrough = member.unstoredAge.map { now - $0 }
@@ -96,6 +98,7 @@ extension SimulatedDatabase {
                 row.storedThrough == nil ? max(0, now - row.wasStoredThrough) : nil
             member.gap?.startAge += silence
             member.gap?.endAge += silence
+            member.stalled?.othersUnstoredAge += silence
             return member
         }.sorted { $0.instance < $1.instance }
     }
