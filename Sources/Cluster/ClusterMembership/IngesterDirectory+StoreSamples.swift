@@ -12,8 +12,10 @@ extension IngesterDirectory {
     package func storeSamples(of tenant: TenantID, on ring: any RingStore) async throws {
         let known = readers()
         let readers = readers(of: tenant)
-        guard readers.missing.isEmpty else {
-            let list = readers.missing.map(\.instance).sorted().joined(separator: ", ")
+        // A skipped ingester counts as missing, because it may return and flush the samples in its log again.
+        let missing = readers.skipped.union(readers.missing.map(\.instance))
+        guard missing.isEmpty else {
+            let list = missing.sorted().joined(separator: ", ")
             throw IngesterError.notAcceptingReads(state: "missing: \(list)")
         }
         for member in readers.members { try await member.client.storeSamples(of: tenant) }

@@ -13,6 +13,8 @@ package final class LogGapWatch: CallAdmission {
         case logChanged(isComplete: Bool)
         /// The log has a gap: the ingester has lost samples that it had accepted during this time range.
         case gapOpened(TimeRange)
+        /// The gap affects only these tenants from now on, because their flushes fail on other ingesters.
+        case gapNarrowed(tenants: [String])
         /// The gap is closed, because the other ingesters have flushed their copies of the missing samples.
         case gapClosed
         case lossRecorded(DataLoss)
@@ -103,7 +105,9 @@ package final class LogGapWatch: CallAdmission {
         // Until the log has been compared with this ingester's row in the ring, the log may be an outdated copy. So
         // assume that samples which arrived before the log was opened may be missing.
         let unchecked = repair.knowsPredecessor ? nil : now - openedAt
-        guard let age = repair.lastMissingAge(at: now) ?? unchecked else { return }
+        guard let age = repair.lastMissingAge(of: request.tenant.name, at: now) ?? unchecked else {
+            return
+        }
         // A sample's timestamp may be up to this far in the future when the sample arrives.
         let ahead = limits.limits(for: request.tenant).creationGracePeriodMilliseconds
         let (complete, overflows) = (clock.wallClock - age).addingReportingOverflow(ahead)
@@ -178,7 +182,7 @@ package final class LogGapWatch: CallAdmission {
             let effects = change { $0.update(members, byZone: byZone, unstoredAge: age, at: now) }
             for effect in effects {
                 switch effect {
-                case .flushEverything: _ = await participant.flushAll()
+                case .flush(let age): await participant.flush(olderThan: age)
                 case .recordLoss(let lost): await record(lost, now, wallClock)
                 }
             }
@@ -214,7 +218,7 @@ package final class LogGapWatch: CallAdmission {
     }
 
     /// Applies `body` to the ``GapRepair`` state, and sends an event if the log's completeness has changed or a gap has
-    /// opened or closed.
+    /// opened, narrowed or closed.
     private func change<Value: Sendable>(_ body: (inout GapRepair) -> Value) -> Value {
         let (before, value, after) = state.withLock { state in
             let before = state.repair
@@ -229,6 +233,9 @@ package final class LogGapWatch: CallAdmission {
         case (nil, let gap?): onEvent(.gapOpened(gap.times(at: clock.wallClock, margin: 0)))
         case (_?, nil): onEvent(.gapClosed)
         default: break
+        }
+        if let tenants = after.waitingTenants, tenants != before.waitingTenants {
+            onEvent(.gapNarrowed(tenants: tenants.sorted()))
         }
         return value
     }

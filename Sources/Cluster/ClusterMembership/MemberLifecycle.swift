@@ -267,8 +267,9 @@ package final class MemberLifecycle: Sendable {
                 return .registered(row, others: try await store.members())
             }
         case .heartbeat(let member):
-            let row = gaps.described(member, unstoredAge: participant.unstoredAge)
-            return await outcome(for: member) {
+            var row = gaps.described(member, unstoredAge: participant.unstoredAge)
+            row.stalled = participant.stalledFlushes
+            return await outcome(for: member) { [row] in
                 try await store.heartbeat(row)
                 feed.yield(.announced(row.state))
                 return .heartbeatStored

@@ -126,10 +126,9 @@ package struct ObservedRing: Sendable {
             readers?.lookBack = lookBack
             readers?.knownSince = departures.knownSince
         }
-        return Changes(
-            movesSeries: movesSeries,
-            forgettable: dead.update(members, at: uptime)
-        )
+        let forgettable = dead.update(members, at: uptime)
+        readers?.keptForTenants = dead.keptForTenants(among: members, at: uptime)
+        return Changes(movesSeries: movesSeries, forgettable: forgettable)
     }
 
     /// The members that may have samples of any tenant.

@@ -5,6 +5,9 @@ package protocol RingParticipant: Sendable {
     /// Milliseconds since the arrival of the oldest sample that may not be in a block yet; nil if that is not known.
     var unstoredAge: Int64? { get }
 
+    /// The tenants whose flushes fail; nil if there are none, or if the age of the other tenants' samples is not known.
+    var stalledFlushes: StalledFlushes? { get }
+
     /// Whether any sample may not be in a block yet.
     var hasUnstoredSamples: Bool { get }
 
@@ -32,6 +35,9 @@ package protocol RingParticipant: Sendable {
     ///
     /// - Returns: Whether all of those samples are now in blocks.
     func flushAll() async -> Bool
+
+    /// Flushes the tenants that have unflushed samples which arrived at least `age` milliseconds ago.
+    func flush(olderThan age: Int64) async
 
     /// Called if the store refused a call or did not answer.
     ///

@@ -18,6 +18,8 @@ struct RingReaders: Sendable {
     var lookBack: RingHistory.LookBack
     /// See ``ReadSet/knownSince``.
     var knownSince: Int64
+    /// See ``DeadMembers/keptForTenants(among:at:)``.
+    var keptForTenants: [String: Set<String>] = [:]
 
     /// - Parameters:
     ///   - byZone: Whether missing answers are counted by zone.
@@ -56,8 +58,13 @@ struct RingReaders: Sendable {
 
     /// The members that may have samples of one tenant.
     func readers(of tenant: TenantID, by shards: TenantShards) -> ReadSet {
-        guard let picked = shards.readers(of: tenant, on: ring, lookBack) else { return all }
-        return readSet(picked.map { readers[$0] })
+        let picked = shards.readers(of: tenant, on: ring, lookBack)
+        var set = readSet(picked?.map { readers[$0] } ?? readers)
+        guard !keptForTenants.isEmpty else { return set }
+        set.skipped = set.instances.filter { keptForTenants[$0]?.contains(tenant.name) == false }
+        set.members.removeAll { [skipped = set.skipped] in skipped.contains($0.instance) }
+        set.missing.removeAll { [skipped = set.skipped] in skipped.contains($0.instance) }
+        return set
     }
 
     private func readSet(_ readers: [Reader?]) -> ReadSet {

@@ -49,6 +49,36 @@ public struct DeadMembers: Sendable {
         }
     }
 
+    /// The dead members that stay on the ring only because the flushes of some tenants fail, each with these tenants.
+    ///
+    /// The samples of all other tenants are in blocks, so their queries need no answer from these members.
+    ///
+    /// - Parameter members: The members that were passed to the last ``update(_:at:)``.
+    package func keptForTenants(among members: [RingMember], at now: Int64) -> [String: Set<String>]
+    {
+        guard members.contains(where: { $0.stalled != nil }) else { return [:] }
+        var withoutStalled = members
+        for (index, member) in members.enumerated() {
+            let ages = [member.unstoredAge, member.stalled?.othersUnstoredAge]
+            withoutStalled[index].unstoredAge = ages.compactMap(\.self).min()
+        }
+        var kept: [String: Set<String>] = [:]
+        for member in members {
+            guard let since = sightings[member.instance]?.since,
+                reasonToKeep(member, among: withoutStalled, deadFor: now - since) == nil
+            else { continue }
+            let tenants = Self.others(of: member, among: members)
+                .tenantsWithUnstoredSamples(olderThan: now - since - Self.margin)
+            if tenants?.isEmpty == false { kept[member.instance] = tenants }
+        }
+        return kept
+    }
+
+    /// The members that may hold copies of the samples of `member`.
+    private static func others(of member: RingMember, among members: [RingMember]) -> [RingMember] {
+        members.filter { $0.instance != member.instance && $0.mayHoldSamples }
+    }
+
     private func isDead(_ member: RingMember) -> Bool { member.heartbeatAge > heartbeatTimeout }
 
     /// Why a member cannot be removed; nil if it can.
@@ -67,7 +97,7 @@ public struct DeadMembers: Sendable {
         guard quorum.missingReadsTolerated > 0 else {
             return "with ring.replicationFactor 1 no other ingester has its samples"
         }
-        let others = members.filter { $0.instance != member.instance && $0.mayHoldSamples }
+        let others = Self.others(of: member, among: members)
         guard !others.isEmpty else { return "no other ingester is on the ring" }
         for other in others {
             if let gap = other.gap, gap.startAge >= deadFor - Self.margin {

@@ -7,12 +7,14 @@
 /// these samples are in blocks. If a write quorum of members has gaps at the same time, samples may be lost
 /// permanently.
 ///
+/// If the flushes of some tenants fail, the gap stays open, but it affects only the queries of those tenants.
+///
 /// All times are milliseconds of a monotonic clock.
 public struct GapRepair: Sendable {
     /// An action to take after a read of the ring.
     public enum Effect: Sendable, Equatable {
-        /// Flush all samples that are in memory.
-        case flushEverything
+        /// Flush the tenants that have unflushed samples which arrived at least this many milliseconds ago.
+        case flush(olderThan: Int64)
         /// Record that samples are lost, and then call ``GapRepair/noteLossRecorded(_:decidedAt:at:)``.
         case recordLoss(LogGap)
     }
@@ -31,7 +33,12 @@ public struct GapRepair: Sendable {
     private let quorum: Quorum
     private let writeMargin: Int64
     private let lossDelay: Int64
-    private var state: State
+    private var state: State {
+        didSet { waitingTenants = nil }
+    }
+    /// The only tenants whose missing samples may not be in blocks yet; nil if there is no gap, or if the gap affects
+    /// all tenants.
+    package private(set) var waitingTenants: Set<String>?
     /// Whether the replay has skipped parts of the log.
     private var isDamaged = false
     /// Whether the ring row left by this ingester's previous process has been read.
@@ -77,9 +84,11 @@ public struct GapRepair: Sendable {
         return LogGap(startAge: now - times.lowerBound, endAge: now - times.upperBound)
     }
 
-    /// A lower bound on the age of the newest write that the member's log has lost; nil if the log is complete.
-    public func lastMissingAge(at now: Int64) -> Int64? {
-        isLogComplete ? nil : (gap(at: now)?.endAge ?? 0) - writeMargin
+    /// A lower bound on the age of the newest write of a tenant that the member's log has lost; nil if the log is
+    /// complete, or if the tenant's lost writes are in blocks.
+    public func lastMissingAge(of tenant: String, at now: Int64) -> Int64? {
+        guard !isLogComplete, waitingTenants?.contains(tenant) ?? true else { return nil }
+        return (gap(at: now)?.endAge ?? 0) - writeMargin
     }
 
     /// The value to publish as ``RingMember/unstoredAge`` in the member's row.
@@ -147,7 +156,7 @@ public struct GapRepair: Sendable {
             // Flush as soon as a gap is seen, which stores nearly all copies of the missing samples. Flush again once
             // `writeMargin` has passed since the gap's end, to store the writes that were still in flight.
             let needed = end > writeMargin ? end - writeMargin : end
-            if unstoredAge ?? .max >= needed { effects.append(.flushEverything) }
+            if unstoredAge ?? .max >= needed { effects.append(.flush(olderThan: needed)) }
         }
         guard var gap = gap(at: now),
             let own = members.first(where: { $0.instance == instance && $0.logID == logID }),
@@ -165,8 +174,12 @@ public struct GapRepair: Sendable {
             return [.recordLoss(lost)] + effects
         }
         let replicas = others.filter { quorum.write > 1 && !$0.failsWith(own, byZone: byZone) }
-        let areStored = replicas.allSatisfy { $0.unstoredAge ?? .max < gap.endAge - writeMargin }
-        if areStored, recordedLoss.map({ now - $0.at >= lossDelay }) ?? true { state = .complete }
+        guard recordedLoss.map({ now - $0.at >= lossDelay }) ?? true,
+            let unstored = replicas.tenantsWithUnstoredSamples(olderThan: gap.endAge - writeMargin)
+        else { return effects }
+        // Samples that were in blocks at an earlier read of the ring are still there.
+        let waiting = unstored.intersection(waitingTenants ?? unstored)
+        if waiting.isEmpty { state = .complete } else { waitingTenants = waiting }
         return effects
     }
 

@@ -16,6 +16,7 @@ import Testing
         init(onServing: @escaping @Sendable () -> Void) { self.onServing = onServing }
 
         var unstoredAge: Int64? { 7 }
+        var stalledFlushes: StalledFlushes? { nil }
         var hasUnstoredSamples: Bool { true }
         var cannotWrite: Bool { false }
 
@@ -40,6 +41,8 @@ import Testing
                 return count < 0
             }
         }
+
+        func flush(olderThan age: Int64) async { log.withLock { $0.append("flush older") } }
 
         func noteFailure(_ error: any Error, meaning event: RingMembership.Event) {
             log.withLock { $0.append("\(event)") }

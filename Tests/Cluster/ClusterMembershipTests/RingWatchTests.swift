@@ -45,6 +45,26 @@ import Testing
         #expect(store.calls.isEmpty)
     }
 
+    @Test func `only queries skip a dead ingester that is kept for another tenant`() async throws {
+        let (watch, stuck) = (watch(), try TenantID("stuck"))
+        var (dead, stalled) = (Self.member(0), Self.member(1))
+        (dead.heartbeatAge, dead.unstoredAge, dead.state) = (9_000_000, 9_000_000, .joining)
+        stalled.unstoredAge = 9_000_000
+        stalled.stalled = StalledFlushes(tenants: [stuck.name], othersUnstoredAge: 0)
+        for member in [dead, stalled] { store.set(member) }
+        await watch.run()
+        #expect(watch.readers(of: .anonymous).instances.count == 6)
+        clock.advance(by: .seconds(61))
+        await watch.run()
+        #expect(watch.readers(of: .anonymous).instances.count == 5)
+        #expect(watch.readers(of: stuck).instances.count == 6)
+        #expect(watch.readers().instances.count == 6)
+        // A deletion has to wait, because the dead ingester may return with the samples in its log.
+        await #expect(throws: IngesterError.notAcceptingReads(state: "missing: ingester-0")) {
+            try await watch.storeSamples(of: .anonymous, on: store)
+        }
+    }
+
     @Test func `at the first read the store tells who has left, until they are back`() async throws
     {
         var former = [Self.member(7), Self.member(8)]

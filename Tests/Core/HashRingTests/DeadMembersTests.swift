@@ -38,6 +38,24 @@ import Testing
         #expect(dead.update(members, at: 22 * minute).count == 1)
     }
 
+    @Test func `a dead member is kept only for the tenants that others cannot flush`() {
+        var (dead, members) = (Self.watch(), ring(unstored: 0))
+        members[1].unstoredAge = 100 * minute
+        func kept(at now: Int64) -> [String: Set<String>] {
+            #expect(dead.update(members, at: now).isEmpty)
+            return dead.keptForTenants(among: members, at: now)
+        }
+        #expect(kept(at: 0).isEmpty)
+        #expect(kept(at: 5 * minute).isEmpty)
+        members[1].stalled = StalledFlushes(tenants: ["t"], othersUnstoredAge: 4 * minute)
+        #expect(kept(at: 5 * minute).isEmpty)
+        #expect(kept(at: 5 * minute + 1) == ["a": ["t"]])
+        members[2].gap = LogGap(startAge: 10 * minute, endAge: 0)
+        #expect(kept(at: 6 * minute).isEmpty)
+        (members[2].gap, members[0].heartbeatAge) = (nil, 0)
+        #expect(kept(at: 7 * minute).isEmpty)
+    }
+
     @Test func `of two members that died together neither is removed`() {
         var dead = Self.watch()
         for time in 0..<60 {

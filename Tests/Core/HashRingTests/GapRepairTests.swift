@@ -95,9 +95,9 @@ import Testing
 
     @Test func `a new log is doubted until the ring says that the member is new too`() {
         var repair = Self.repair()
-        #expect(repair.lastMissingAge(at: 0) != nil)
+        #expect(repair.lastMissingAge(of: "t", at: 0) != nil)
         repair.notePredecessor(nil, at: 0)
-        #expect(repair.lastMissingAge(at: 0) == nil)
+        #expect(repair.lastMissingAge(of: "t", at: 0) == nil)
     }
 
     @Test(arguments: [true, false])
@@ -135,7 +135,7 @@ import Testing
         var repair = Self.repair(isLogComplete: true)
         let other = Self.member("a", gap: LogGap(startAge: 700_000, endAge: gapEndAge))
         let effects = repair.update([other], byZone: false, unstoredAge: unstoredAge, at: 0)
-        #expect(effects == (flushes ? [.flushEverything] : []))
+        #expect(effects == (flushes ? [.flush(olderThan: 3000)] : []))
     }
 
     @Test func `the gap is closed only when all others have stored what came before`() {
@@ -147,6 +147,69 @@ import Testing
         }
         #expect(Self.update(&repair, [stored, Self.member("c", unstored: 9000)], at: 20_000) == [])
         #expect(repair.isLogComplete)
+    }
+
+    private static func stalled(
+        _ instance: String,
+        _ tenants: [String],
+        others: Int64 = 0
+    ) -> RingMember {
+        var member = member(instance)
+        member.stalled = StalledFlushes(tenants: tenants, othersUnstoredAge: others)
+        return member
+    }
+
+    /// The tenants among `t`, `u` and `v` whose queries are refused.
+    private static func refused(_ repair: GapRepair) -> [String] {
+        ["t", "u", "v"].filter { repair.lastMissingAge(of: $0, at: 40_000) != nil }
+    }
+
+    @Test func `a gap affects only the tenants that others cannot flush`() {
+        var repair = Self.emptied()
+        let steps: [([RingMember], [String])] = [
+            ([Self.stalled("a", ["t"]), Self.member("c")], ["t", "u", "v"]),
+            (
+                [Self.stalled("a", ["t"]), Self.stalled("c", ["u"], others: 10_000)],
+                ["t", "u", "v"]
+            ),
+            ([Self.stalled("a", ["t"]), Self.stalled("c", ["u"], others: 9999)], ["t", "u"]),
+            // A restart of another member, or a later failure, does not undo a flush.
+            ([Self.member("a", unstored: nil), Self.stalled("c", ["u"])], ["t", "u"]),
+            ([Self.stalled("a", ["t", "v"]), Self.member("c", unstored: 0)], ["t"]),
+        ]
+        for (others, expected) in steps {
+            _ = Self.update(&repair, others, at: 20_000)
+            #expect(Self.refused(repair) == expected && repair.gap(at: 20_000) != nil)
+        }
+        _ = Self.update(&repair, [Self.stalled("a", ["v"])], at: 20_000)
+        #expect(repair.isLogComplete && Self.refused(repair).isEmpty)
+    }
+
+    @Test func `damage that is found later affects all tenants again`() {
+        var repair = Self.emptied()
+        _ = Self.update(&repair, [Self.stalled("a", ["t"])], at: 20_000)
+        #expect(Self.refused(repair) == ["t"])
+        repair.noteDamage()
+        #expect(Self.refused(repair) == ["t", "u", "v"])
+    }
+
+    @Test func `no tenant is answered before queriers know of a loss`() {
+        var repair = Self.emptied()
+        func others(at now: Int64) -> [RingMember] {
+            let gap = LogGap(startAge: now + 500_000, endAge: now - 2000)
+            return [Self.member("a", unstored: 0, gap: gap), Self.stalled("c", ["t"])]
+        }
+        _ = Self.update(&repair, others(at: 20_000), at: 20_000)
+        #expect(Self.refused(repair) == ["t", "u", "v"])
+        repair.noteLossRecorded(
+            LogGap(startAge: 520_000, endAge: 20_000),
+            decidedAt: 20_000,
+            at: 20_100
+        )
+        _ = Self.update(&repair, others(at: 25_000), at: 25_000)
+        #expect(Self.refused(repair) == ["t", "u", "v"])
+        _ = Self.update(&repair, others(at: 31_000), at: 31_000)
+        #expect(Self.refused(repair) == ["t"])
     }
 
     @Test func `two gaps at the same time are a loss, which is recorded before queries go on`() {

@@ -66,6 +66,10 @@ public struct ReadSet: Sendable {
 
     public var members: [Member]
     public var missing: [Missing]
+    /// The dead ingesters that are left out because other ingesters have flushed their copies of the tenant's samples.
+    ///
+    /// They are still on the ring, and their logs may still hold those samples.
+    package var skipped: Set<String> = []
     /// The number of failure domains that may fail to answer.
     ///
     /// It is the write quorum minus one, so a query still reads at least one copy of each acknowledged sample.

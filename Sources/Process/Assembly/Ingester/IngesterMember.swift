@@ -42,6 +42,8 @@ final class IngesterMember: RingParticipant {
 
     var unstoredAge: Int64? { node.ingester.unstoredAge }
 
+    var stalledFlushes: StalledFlushes? { node.ingester.stalledFlushes }
+
     var hasUnstoredSamples: Bool { node.ingester.unstoredSince != nil }
 
     var cannotWrite: Bool { node.ingester.logFailure != nil }
@@ -107,16 +109,22 @@ final class IngesterMember: RingParticipant {
     }
 
     func flushAll() async -> Bool {
-        await withTaskGroup(of: Void.self) { group in
-            defer { group.cancelAll() }
-            group.addTask { await self.reportWaiting() }
-            return await flushOnce()
-        }
+        guard await reporting(node.ingester.flushAll) else { return false }
+        return await removeMissedDeletions()
     }
 
-    private func flushOnce() async -> Bool {
-        let report = await node.ingester.flushAll()
-        guard !report.failures.isEmpty else { return await removeMissedDeletions() }
+    func flush(olderThan age: Int64) async {
+        _ = await reporting { await node.ingester.flush(olderThan: age) }
+    }
+
+    /// Runs a flush, logs if it waits or fails, and returns whether it has stored everything.
+    private func reporting(_ flush: () async -> FlushReport) async -> Bool {
+        let report = await withTaskGroup(of: Void.self) { group in
+            defer { group.cancelAll() }
+            group.addTask { await self.reportWaiting() }
+            return await flush()
+        }
+        guard !report.failures.isEmpty else { return true }
         logger.warning(
             "not everything is flushed, trying again",
             metadata: [

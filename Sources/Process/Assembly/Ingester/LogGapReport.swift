@@ -45,6 +45,11 @@ struct LogGapReport: Sendable {
                     "to": "\(CalendarDate.text(milliseconds: range.end))",
                 ]
             )
+        case .gapNarrowed(let tenants):
+            logger.warning(
+                "this ingester answers queries again, except those of tenants whose flushes fail on other ingesters",
+                metadata: ["tenants": "\(tenants.joined(separator: ", "))"]
+            )
         case .gapClosed:
             isOpen.record(0)
             logger.info("the other ingesters have flushed; this one answers all queries again")

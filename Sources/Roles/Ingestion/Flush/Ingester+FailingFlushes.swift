@@ -1,3 +1,4 @@
+package import HashRing
 public import MetricsModel
 
 /// Flushes of one tenant that have failed, with no success since.
@@ -12,11 +13,23 @@ public struct FailingFlushes: Sendable, Equatable {
 extension Ingester {
     /// The failures of the tenant whose flushes have been failing the longest; nil if the last flush of every tenant
     /// succeeded.
-    public var failingFlushes: FailingFlushes? {
-        heads.all.compactMap { head in
+    public var failingFlushes: FailingFlushes? { failingTenants.first }
+
+    /// The tenants whose flushes have been failing the longest, for the ingester's row in the ring.
+    ///
+    /// It is nil if no flush fails, or if the age of the other tenants' unflushed samples is not known.
+    package var stalledFlushes: StalledFlushes? {
+        let tenants = failingTenants.prefix(StalledFlushes.maximumTenants).map(\.tenant)
+        guard !tenants.isEmpty, let age = unstoredAge(exceptOf: Set(tenants)) else { return nil }
+        return StalledFlushes(tenants: tenants.sorted().map(\.name), othersUnstoredAge: age)
+    }
+
+    /// The failures of all tenants whose last flush failed, beginning with the longest-lasting.
+    private var failingTenants: [FailingFlushes] {
+        heads.unordered.compactMap { head in
             head.state.withReadLock { $0.backoff.failing }.map {
                 FailingFlushes(tenant: head.tenant, since: $0.since, cause: $0.cause)
             }
-        }.min { $0.since < $1.since }
+        }.sorted { ($0.since, $0.tenant) < ($1.since, $1.tenant) }
     }
 }

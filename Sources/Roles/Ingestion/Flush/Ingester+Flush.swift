@@ -1,4 +1,5 @@
 internal import ClusterInterface
+internal import MetricsModel
 
 extension Ingester {
     /// Stores the windows that have ended, and the cuts that earlier flushes have left pending.
@@ -21,19 +22,51 @@ extension Ingester {
         return await flusher.flush(nil, isUrgent: true) { _, _ in .max }
     }
 
+    /// Flushes the tenants that may have unflushed samples which arrived at least `age` milliseconds ago.
+    ///
+    /// The call may be repeated while a tenant's flushes fail. It then retries that tenant's pending cuts, and cuts no
+    /// further samples of any tenant.
+    package func flush(olderThan age: Int64) async -> FlushReport {
+        guard life.takesReads else { return FlushReport() }
+        let now = now()
+        let due = heads.all.filter { head in
+            head.state.withReadLock { $0.unstoredAge(at: now) ?? .max >= age }
+        }
+        @Sendable func needsCut(_ state: borrowing TenantHead.State) -> Bool {
+            state.pendingCuts.isEmpty || state.arrivals.cutThrough <= now - age
+        }
+        if due.contains(where: { $0.state.withReadLock { needsCut($0) } }) { log.rotate() }
+        return await flusher.flush(due, isUrgent: true) { state, _ in needsCut(state) ? .max : nil }
+    }
+
     /// The age in milliseconds of the oldest sample that may not be in a block yet, measured from its arrival; nil if
     /// the age is not known.
-    public var unstoredAge: Int64? {
+    public var unstoredAge: Int64? { unstoredAge(exceptOf: []) }
+
+    /// The ``unstoredAge`` of all tenants but the given ones.
+    func unstoredAge(exceptOf tenants: Set<TenantID>) -> Int64? {
         guard life.takesReads else { return nil }
         // Read the time before listing the heads. If a head is created too late to be listed, all its samples arrive
         // after this time.
         let now = now()
-        let times = heads.unordered.map { $0.state.withReadLock { $0.storedThrough } }
-        let (oldest, newest) = (times.min() ?? now, times.max() ?? now)
+        var oldest: Int64 = 0
+        for head in heads.unordered where !tenants.contains(head.tenant) {
+            guard let age = head.state.withReadLock({ $0.unstoredAge(at: now) }) else { return nil }
+            oldest = max(oldest, age)
+        }
+        return oldest
+    }
+}
+
+extension TenantHead.State {
+    /// The ``Ingester/unstoredAge`` of this tenant.
+    fileprivate func unstoredAge(at now: Int64) -> Int64? {
         // A time in the future was recorded before the clock was set back. It says nothing about the samples that have
         // arrived since then.
-        guard oldest > .min, newest <= now + TenantHead.clockTolerance else { return nil }
-        let (age, overflows) = now.subtractingReportingOverflow(oldest)
+        guard storedThrough > .min, storedThrough <= now + TenantHead.clockTolerance else {
+            return nil
+        }
+        let (age, overflows) = now.subtractingReportingOverflow(storedThrough)
         return overflows ? nil : max(0, age)
     }
 }
