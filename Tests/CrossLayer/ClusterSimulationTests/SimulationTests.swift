@@ -8,6 +8,13 @@ import Testing
     /// Few, as each takes seconds.
     static let ruleSeeds: [UInt64] = Effort.quick([3], thorough: [1, 3, 26])
 
+    /// The settings in which the named seeds below expose their bugs.
+    private static var withAcceptedBlocks: SimulationSettings {
+        var settings = SimulationSettings()
+        settings.faults.remove(.refusedBlocks)
+        return settings
+    }
+
     @Test(arguments: seeds)
     func `all checks hold`(seed: UInt64) {
         let report = SimulatedCluster(seed: seed).run()
@@ -72,7 +79,7 @@ import Testing
     }
 
     @Test func `slow departures do not scale the ring below its quorum`() {
-        let report = SimulatedCluster(seed: 350_063).run()
+        let report = SimulatedCluster(seed: 350_063, settings: Self.withAcceptedBlocks).run()
         #expect(report.isGood, "\(report.text)")
     }
 
@@ -87,12 +94,18 @@ import Testing
     }
 
     @Test func `a deletion right after a failover applies to blocks that are stored again`() {
-        let report = SimulatedCluster(seed: 360_033).run()
+        let report = SimulatedCluster(seed: 360_033, settings: Self.withAcceptedBlocks).run()
         #expect(report.isGood, "\(report.text)")
     }
 
+    @Test func `a flush that is set aside does not block other tenants after two disks are lost`() {
+        let report = SimulatedCluster(seed: 736, settings: Self.withAcceptedBlocks).run()
+        #expect(report.isGood, "\(report.text)")
+        #expect(report.figures[.flushPause] == 1)
+    }
+
     @Test func `an upload that was running during a backup keeps its object for later backups`() {
-        var settings = SimulationSettings()
+        var settings = Self.withAcceptedBlocks
         settings.hasBucket = true
         let report = SimulatedCluster(seed: 630_058, settings: settings).run()
         #expect(report.isGood, "\(report.text)")

@@ -44,6 +44,8 @@ package struct FaultKinds: OptionSet, Sendable, CustomStringConvertible {
     package static let mistakes = FaultKinds(rawValue: 1 << 16)
     /// Senders write a second value for a timestamp.
     package static let secondValues = FaultKinds(rawValue: 1 << 17)
+    /// The database refuses the blocks of one tenant from some ingesters for minutes.
+    package static let refusedBlocks = FaultKinds(rawValue: 1 << 18)
 
     package static let all = FaultKinds(rawValue: 1 << names.count - 1)
 
@@ -61,7 +63,7 @@ package struct FaultKinds: OptionSet, Sendable, CustomStringConvertible {
     package static let names = [
         "loss", "delay", "repetition", "partitions", "crashes", "clock-skew", "outages",
         "slowness", "scaling", "zone-loss", "full-disks", "damage", "shards", "addresses",
-        "lost-disks", "going-back", "mistakes", "second-values",
+        "lost-disks", "going-back", "mistakes", "second-values", "refused-blocks",
     ]
 
     package var description: String {

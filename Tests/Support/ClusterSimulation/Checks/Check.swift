@@ -6,6 +6,7 @@ package enum Check: String, Sendable, CaseIterable {
     case counts = "counts of series or samples"
     case resultsCache = "cached result against a computed one"
     case recovery = "all servers work after the faults"
+    case flushPause = "tenant recovers after a pause of its flush"
     case storedCopies = "copies that ingesters stored"
     case storedOnce = "ingesters stored one copy without faults"
     case mergedDay = "merged day has each sample once"

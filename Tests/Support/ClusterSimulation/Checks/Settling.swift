@@ -63,11 +63,37 @@ extension SimulatedCluster {
                 }
             }
         }
-        askAll("after all faults were repaired")
+        // The queries of a tenant whose flush is set aside may have to wait for that flush, but only while a log has a
+        // gap. All other queries must be answered now.
+        let pauses = flushPauses
+        let hasGap = database.members.values.contains { $0.member.gap != nil }
+        let asked = clients.filter { !hasGap || pauses[$0.tenant] == nil }
+        ask(asked, "after all faults were repaired")
+        guard failures.isEmpty, let end = pauses.values.max() else { return }
+        run(forSeconds: (end - simulator.wallClock) / 1000 + Self.recoverySeconds)
+        figures[.flushPause] += 1
+        if failures.isEmpty { askAll("after all pauses of flushes had ended") }
+    }
+
+    /// The tenants whose flush is set aside on some ingester, each with the time at which its last pause ends.
+    private var flushPauses: [TenantID: Int64] {
+        let lines = machines.filter(\.isRunning)
+            .flatMap { ($0.disk.texts["running-flushes"] ?? "").split(separator: "\n") }
+        var pauses: [TenantID: Int64] = [:]
+        for client in clients {
+            pauses[client.tenant] = lines.filter {
+                $0.hasPrefix("flush of tenant \(client.tenant)\t")
+            }
+            .compactMap { $0.split(separator: "\t").last.flatMap { Int64($0) } }
+            .filter { $0 > simulator.wallClock - 10_000 }.max()
+        }
+        return pauses
     }
 
     /// Sends a query of every tenant to every querier, and checks the answers.
-    private func askAll(_ when: String) {
+    private func askAll(_ when: String) { ask(clients, when) }
+
+    private func ask(_ clients: [Client], _ when: String) {
         for client in clients {
             for querier in queriers {
                 let isAnswered = perform(withinSeconds: 90) { await client.query(to: querier) }

@@ -53,7 +53,7 @@ final class FaultDirector: @unchecked Sendable {
             (.outages, outage), (.slowness, slowDown), (.scaling, scale), (.zoneLoss, loseZone),
             (.fullDisks, fillDisk), (.damage, damage), (.shards, resizeShard),
             (.addresses, reuseAddress), (.lostDisks, loseDisk), (.goingBack, goBack),
-            (.mistakes, makeMistake),
+            (.mistakes, makeMistake), (.refusedBlocks, refuseBlocks),
         ]
         let possible = kinds.filter { cluster.faults.contains($0.0) }
         guard let (_, action) = simulator.chance.pick(possible) else { return }
@@ -207,6 +207,19 @@ final class FaultDirector: @unchecked Sendable {
         machine.process?.note("disk is full")
         machine.disk.isFull = true
         later(simulator.chance.seconds(5...60)) { machine.disk.isFull = false }
+    }
+
+    private func refuseBlocks() {
+        guard cluster.refusedTenants.isEmpty, let client = simulator.chance.pick(cluster.clients)
+        else { return }
+        for machine in running where simulator.chance.happens(600) {
+            machine.process?.note("cannot store blocks of \(client.tenant)")
+            cluster.refusedTenants[machine.name] = client.tenant
+        }
+        later(simulator.chance.seconds(60...600)) { [self] in
+            simulator.trace.note("blocks of \(client.tenant) are accepted", at: simulator.now)
+            cluster.refusedTenants = [:]
+        }
     }
 
     /// Damages one ingester's log while it is down.

@@ -37,6 +37,9 @@ package final class SimulatedCluster: @unchecked Sendable {
     /// Whether the database has gone further back than ingesters keep their blocks.
     var mayRecordLoss = false
 
+    /// For each ingester, the tenant whose blocks the database refuses from it.
+    var refusedTenants: [String: TenantID] = [:]
+
     /// The distributor that starts with replication factor 1.
     var misconfigured: String?
 
@@ -57,7 +60,8 @@ package final class SimulatedCluster: @unchecked Sendable {
         network = SimulatedNetwork(simulator)
         database = SimulatedDatabase(simulator)
         // Shuffle sharding is not a failure, so runs with rollouts may use it.
-        faults = Self.draw(settings.hasRollouts ? .shards : settings.faults, &simulator.chance)
+        let kinds = settings.hasRollouts ? .shards : settings.faults
+        faults = Self.draw(kinds, seed: seed, &simulator.chance)
         hasZones =
             settings.ingestersPerZone != nil || faults.contains(.zoneLoss)
             || simulator.chance.happens(settings.hasRollouts ? 700 : 300)
@@ -79,10 +83,19 @@ package final class SimulatedCluster: @unchecked Sendable {
     }
 
     /// Draws some kinds of faults for each run, so that rare ones are not hidden by the others.
-    private static func draw(_ kinds: FaultKinds, _ chance: inout Chance) -> FaultKinds {
+    private static func draw(
+        _ kinds: FaultKinds,
+        seed: UInt64,
+        _ chance: inout Chance
+    ) -> FaultKinds {
         var drawn = FaultKinds()
-        for bit in FaultKinds.names.indices where chance.happens(450) {
-            drawn.insert(FaultKinds(rawValue: 1 << bit))
+        // Tests name seeds that exposed bugs, and a further draw from `chance` would change all of these runs. So the
+        // kinds from `refusedBlocks` on are drawn from a generator of their own.
+        var separate = Chance(seed: ~seed)
+        for bit in FaultKinds.names.indices {
+            let kind = FaultKinds(rawValue: 1 << bit)
+            let isSeparate = kind.rawValue >= FaultKinds.refusedBlocks.rawValue
+            if isSeparate ? separate.happens(450) : chance.happens(450) { drawn.insert(kind) }
         }
         drawn.formIntersection(kinds)
         // If a log is damaged, no other fault may lose samples.

@@ -40,6 +40,9 @@ struct DatabaseClient: BlockMaintenance, LeaseStore, DeletionStore, RingStore, D
 
     @discardableResult
     func publish(_ block: NewBlock) async throws -> Bool {
+        guard cluster.refusedTenants[process.name] != block.record.tenant else {
+            return try await perform { _ in throw StoreError.refused("the block is not accepted") }
+        }
         guard plantedBug == .flushMarkedBeforeStored else {
             return try await perform { try $0.publish(block) }
         }

@@ -1,0 +1,82 @@
+import Assembly
+import ClusterMembership
+import Ingestion
+import MetricsModel
+import Testing
+
+@testable import ClusterSimulation
+
+/// The database refuses the blocks of one tenant, and then ingesters fail.
+@Suite struct StalledTenantTests {
+    /// Plays a story in which no ingester can flush the second tenant, and checks that this tenant recovers afterwards.
+    ///
+    /// The settings are the defaults of a real cluster, so that no flush of a window helps.
+    private func play(_ story: (Scenario, _ stalled: Client) throws -> Void) throws {
+        try Scenario.play(settings: {
+            ($0.ingestion, $0.membership) = (IngestionSettings(), MembershipSettings())
+        }) { scenario in
+            let stalled = scenario.cluster.clients[1]
+            for ingester in scenario.ingesters {
+                scenario.cluster.refusedTenants[ingester.name] = stalled.tenant
+            }
+            // Only the first two ingesters get these samples.
+            scenario.ingesters[2].crash()
+            #expect(scenario.succeeds { await stalled.write(tries: 4) })
+            scenario.ingesters[2].start()
+            try scenario.waitUntilReady()
+            try story(scenario, stalled)
+            scenario.cluster.refusedTenants = [:]
+            try scenario.wait(atMost: 400) {
+                scenario.ring.count == 3
+                    && scenario.database.members.values.allSatisfy {
+                        $0.member.gap == nil && $0.member.stalled == nil
+                    }
+            }
+            #expect(scenario.query(as: stalled) == [true, true])
+        }
+    }
+
+    /// Crashes the ingester that has the only copy of the stalled tenant's samples, and queries both tenants.
+    private func expectOnlyStalledTenantToFail(_ scenario: Scenario, _ stalled: Client) throws {
+        #expect(scenario.query(as: stalled) == [true, true])
+        scenario.ingesters[1].crash()
+        #expect(scenario.query() == [true, true])
+        #expect(scenario.query(as: stalled) == [false, false])
+        scenario.ingesters[1].start()
+        try scenario.waitUntilReady()
+    }
+
+    @Test func `other tenants tolerate a further failure after a disk is lost`() throws {
+        try play { scenario, stalled in
+            scenario.ingesters[0].crash()
+            scenario.ingesters[0].disk.replace()
+            scenario.ingesters[0].start()
+            scenario.wait(60)
+            #expect(scenario.logged("except those of tenants whose flushes fail") == 1)
+            try expectOnlyStalledTenantToFail(scenario, stalled)
+        }
+    }
+
+    @Test func `other tenants tolerate a further failure after an ingester is replaced`() throws {
+        try play { scenario, stalled in
+            scenario.ingesters[0].crash()
+            scenario.cluster.addMachine().start()
+            scenario.wait(240)
+            #expect(scenario.ring.count == 4)
+            try expectOnlyStalledTenantToFail(scenario, stalled)
+        }
+    }
+
+    @Test func `a gap that stays open does not make ingesters flush other tenants again`() throws {
+        try play { scenario, _ in
+            scenario.ingesters[0].crash()
+            scenario.ingesters[0].disk.replace()
+            scenario.ingesters[0].start()
+            scenario.wait(120)
+            let before = scenario.database.publishedSamples
+            scenario.wait(120)
+            #expect(scenario.database.members["ingester-1"]?.member.gap != nil)
+            #expect(scenario.database.publishedSamples == before)
+        }
+    }
+}
