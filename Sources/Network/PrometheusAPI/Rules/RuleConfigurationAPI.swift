@@ -52,6 +52,11 @@ package struct RuleConfigurationAPI: Sendable {
     )
     private static let group = Route.Parameter("group", "the group, in the path", example: "disks")
 
+    private static let changeIsStored = "the change is stored; it takes effect within some seconds"
+    private static let groupIsMissing = "the group does not exist"
+    private static let groupIsRefused =
+        "a group is in a file in `rules.directory`, or the client may not read its `source_tenants`; nothing is stored"
+
     /// - Parameter states: The API that answers requests for rule states in Prometheus' JSON format, which share a path
     ///   with the list of groups.
     func routes(beside states: RulesAPI? = nil) -> [Route] {
@@ -77,7 +82,8 @@ package struct RuleConfigurationAPI: Sendable {
                     .init("source", "`api` omits the groups from files in `rules.directory`"),
                     Self.objectives,
                 ]
-                    + RuleFilter.parameters
+                    + RuleFilter.parameters,
+                answers: [200: "YAML, or Prometheus' JSON at `/api/v1/rules`"]
             ) {
                 call in
                 guard let states, RulesAPI.isAsked(by: call.request, call.context) else {
@@ -95,13 +101,15 @@ package struct RuleConfigurationAPI: Sendable {
                 [.get],
                 "/{namespace}",
                 "Lists the rule groups of one namespace.",
-                parameters: [Self.namespace, Self.objectives]
+                parameters: [Self.namespace, Self.objectives],
+                answers: [200: "YAML; the list is empty if the namespace does not exist"]
             ) { try await list($0, in: try $0.name("namespace")) },
             route(
                 [.get],
                 "/{namespace}/{group}",
                 "Shows one rule group.",
-                parameters: [Self.namespace, Self.group]
+                parameters: [Self.namespace, Self.group],
+                answers: [200: "YAML", 404: Self.groupIsMissing]
             ) { call in
                 guard let document = try await documents(of: call.tenant)[try call.key] else {
                     throw APIError(.notFound, "group does not exist")
@@ -119,13 +127,24 @@ package struct RuleConfigurationAPI: Sendable {
                 "/{namespace}",
                 "Creates or replaces a rule group; the body is the group as YAML, or an [objective](../guides/objectives.md), or a file with objectives.",
                 parameters: [Self.namespace],
+                answers: [
+                    202: Self.changeIsStored,
+                    400: "a group is not valid or exceeds a limit; nothing is stored",
+                    403: Self.groupIsRefused,
+                    413: "the body is larger than \(RuleBody.maximumSize >> 20) MiB",
+                ],
                 write
             ),
             route(
                 [.delete],
                 "/{namespace}/{group}",
                 "Deletes a rule group.",
-                parameters: [Self.namespace, Self.group]
+                parameters: [Self.namespace, Self.group],
+                answers: [
+                    202: Self.changeIsStored,
+                    403: "the group exists only in a file in `rules.directory`",
+                    404: Self.groupIsMissing,
+                ]
             ) { call in
                 let key = try call.key
                 return try await delete(call, "group does not exist") { $0 == key }
@@ -134,7 +153,12 @@ package struct RuleConfigurationAPI: Sendable {
                 [.delete],
                 "/{namespace}",
                 "Deletes all rule groups of a namespace.",
-                parameters: [Self.namespace]
+                parameters: [Self.namespace],
+                answers: [
+                    202: Self.changeIsStored,
+                    403: "the namespace has only groups from files in `rules.directory`",
+                    404: "the namespace has no groups",
+                ]
             ) { call in
                 let namespace = try call.name("namespace")
                 return try await delete(call, "group namespace does not exist") {
@@ -146,6 +170,7 @@ package struct RuleConfigurationAPI: Sendable {
                 "/{namespace}/{group}/history",
                 "Lists the last 100 versions of a rule group, newest first, each with its time, author and YAML. The list ends early once it has reached 8 MiB.",
                 parameters: [Self.namespace, Self.group],
+                answers: [200: "YAML", 404: "no version of the group is stored"],
                 history
             ),
             route(
@@ -155,6 +180,14 @@ package struct RuleConfigurationAPI: Sendable {
                 parameters: [
                     Self.namespace, Self.group,
                     .init("version", "a version from the history, in the URL", example: "3"),
+                ],
+                answers: [
+                    202: Self.changeIsStored,
+                    400:
+                        "`version` is not a number, or that version is no longer valid or exceeds a limit",
+                    403: Self.groupIsRefused,
+                    404:
+                        "the group has no such version, or that version is a deletion and the group is already deleted",
                 ],
                 rollBack
             ),
@@ -195,20 +228,17 @@ package struct RuleConfigurationAPI: Sendable {
         _ path: String,
         _ summary: String,
         parameters: [Route.Parameter] = [],
+        answers: KeyValuePairs<Int, String>,
         _ handler: @escaping @Sendable (Call) async throws -> Response
     ) -> Route {
-        let readAnswers: KeyValuePairs<Int, String> =
-            path.contains("{group}")
-            ? [200: "YAML", 404: "the group does not exist"] : [200: "YAML"]
-        return Route(
+        Route(
             methods,
             Self.bases.map { $0 + path },
             for: .tenant,
             scope: .rules,
             summary,
             parameters: parameters,
-            answers: methods == [.get]
-                ? readAnswers : [202: "the change is stored; it takes effect within some seconds"],
+            answers: answers,
             // Send errors as plain text, because tools show the whole response body to the user.
             failure: { error, _ in .text(failure: error) },
             handler: { try await handler(Call(request: $0, context: $1, tenant: try $1.tenant)) }
