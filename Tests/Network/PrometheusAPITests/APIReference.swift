@@ -48,12 +48,15 @@ enum APIReference {
           proxy in front of Engram should keep tenants away from these routes, and from all routes with the scope
           `admin`.
         - **Parameters** are in the URL or, with POST, in a form of at most 4 MiB
-          (`application/x-www-form-urlencoded` or `multipart/form-data`; other bodies are answered 415). Writes, remote read,
-          rollbacks of rules and changes of limits take their parameters only from the URL. The URL and
-          the headers together may be at most 1 MiB long. A time is a number of seconds since 1970, with decimals if
-          needed, or RFC 3339. A duration is a number of seconds or text such as `1h30m`.
+          (`application/x-www-form-urlencoded` or `multipart/form-data`). A larger form is answered 413, and any other
+          body 415. Writes, remote read, rollbacks of rules and changes of limits take their parameters only from the
+          URL. The URL and the headers together may be at most 1 MiB long; longer ones are answered 431. A time is a
+          number of seconds since 1970, with decimals if needed, or RFC 3339. A duration is a number of seconds or text
+          such as `1h30m`.
         - **Methods.** HEAD works wherever GET does. If a path does not take a method, the answer is 405, and `Allow` lists
           the methods that it takes.
+        - **Hosts.** If a request is addressed to a host name that the server does not answer for, the response is 421;
+          see [`http.hostNames`](configuration.md#httphostnames).
         - **Web pages.** If a web page of another origin makes a browser send a request that can change something, the
           response is 403. Scripts on a page of another origin can read responses if
           [`http.corsOrigin`](configuration.md#httpcorsorigin) names that origin.

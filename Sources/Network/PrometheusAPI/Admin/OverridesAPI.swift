@@ -26,10 +26,8 @@ package struct OverridesAPI: Sendable {
             "comment",
             "the reason for the change, in the URL; it is saved in the history. The header `X-Engram-Author` names the author"
         )
-        let changed: KeyValuePairs = [
-            200: "the limits are changed; `ETag` is their new version",
-            412: "the version in the `If-Match` header is not the newest one",
-        ]
+        let changed = "the limits are changed; `ETag` is their new version"
+        let outdated = "the version in the `If-Match` header is not the newest one"
         return [
             Route(
                 [.post],
@@ -38,7 +36,11 @@ package struct OverridesAPI: Sendable {
                 scope: .admin,
                 "Sets limits of the tenant from a JSON object; a null value removes the override of that limit.",
                 parameters: [comment],
-                answers: changed,
+                answers: [
+                    200: changed,
+                    412: outdated,
+                    413: "the body is larger than \(Self.maximumBodySize >> 20) MiB",
+                ],
                 handler: merge
             ),
             Route(
@@ -48,7 +50,7 @@ package struct OverridesAPI: Sendable {
                 scope: .admin,
                 "Removes the tenant's overrides of all limits that the API may change.",
                 parameters: [comment],
-                answers: changed
+                answers: [200: changed, 412: outdated]
             ) { try await edit($0, $1, .removeAll) },
             Route(
                 [.get],
@@ -73,7 +75,7 @@ package struct OverridesAPI: Sendable {
                     .init("version", "a version from the history, in the URL", example: "3"),
                     comment,
                 ],
-                answers: changed,
+                answers: [200: changed, 404: "the limits have no such version", 412: outdated],
                 handler: rollBack
             ),
         ]

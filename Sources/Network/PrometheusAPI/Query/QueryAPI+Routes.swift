@@ -123,7 +123,7 @@ extension QueryAPI {
         .partialResponse,
     ]
 
-    /// Makes a route that is served under every API prefix.
+    /// Makes a route that is served under every API prefix, and whose only status of its own is 200.
     ///
     /// - Parameter answer: A description of the JSON response.
     func route(
@@ -136,6 +136,29 @@ extension QueryAPI {
         answer: String,
         _ handler: @escaping Handler
     ) -> Route {
+        route(
+            name,
+            by: methods,
+            for: access,
+            showsOnlyVisible: showsOnlyVisible,
+            summary,
+            parameters: parameters,
+            answers: [200: answer],
+            handler
+        )
+    }
+
+    /// Makes a route that is served under every API prefix.
+    func route(
+        _ name: String,
+        by methods: [HTTPRequest.Method] = [.get, .post],
+        for access: Route.Access = .tenants,
+        showsOnlyVisible: Bool = true,
+        _ summary: String,
+        parameters: [Route.Parameter] = [],
+        answers: KeyValuePairs<Int, String>,
+        _ handler: @escaping Handler
+    ) -> Route {
         Route(
             methods,
             Self.paths(name),
@@ -143,7 +166,7 @@ extension QueryAPI {
             showsOnlyVisible: showsOnlyVisible,
             summary,
             parameters: parameters,
-            answers: [200: answer]
+            answers: answers
         ) { try await self.answer($0, $1, handler) }
     }
 

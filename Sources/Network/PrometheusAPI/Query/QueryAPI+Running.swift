@@ -41,27 +41,30 @@ extension QueryAPI {
                 showsOnlyVisible: false,
                 "Cancels one of the tenant's queries.",
                 parameters: [id],
-                answer: answer.cancel
+                answers: [
+                    200: answer.cancel,
+                    404: "the tenant has no query with this `id` in this querier",
+                ]
             ) { context, parameters in try cancel(parameters, try Self.own(context)) },
             operatorRoute(
                 "",
                 by: .get,
                 "Lists the running and queued queries of all tenants in this querier.",
-                answer: answer.active
+                answers: [200: answer.active]
             ) { _, _ in activeQueries { _ in true } },
             operatorRoute(
                 "/top",
                 by: .get,
                 "Lists the cost of all tenants' recent queries in this querier.",
                 parameters: [limit],
-                answer: answer.top
+                answers: [200: answer.top]
             ) { _, parameters in try topQueries(parameters) { _ in true } },
             operatorRoute(
                 "/cancel",
                 by: .post,
                 "Cancels a query of any tenant.",
                 parameters: [id],
-                answer: answer.cancel
+                answers: [200: answer.cancel, 404: "this querier has no query with this `id`"]
             ) { _, parameters in try cancel(parameters) { _ in true } },
         ]
     }
@@ -71,7 +74,7 @@ extension QueryAPI {
         by method: HTTPRequest.Method,
         _ summary: String,
         parameters: [Route.Parameter] = [],
-        answer: String,
+        answers: KeyValuePairs<Int, String>,
         _ handler: @escaping Handler
     ) -> Route {
         Route(
@@ -80,7 +83,7 @@ extension QueryAPI {
             for: .operators,
             summary,
             parameters: parameters,
-            answers: [200: answer]
+            answers: answers
         ) { try await self.answer($0, $1, handler) }
     }
 

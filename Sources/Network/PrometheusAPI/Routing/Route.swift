@@ -86,6 +86,8 @@ struct Route: Sendable {
     let summary: String
     let parameters: [Parameter]
     /// The meaning of each HTTP status that the route returns, except for the errors that every route can return.
+    ///
+    /// List 404 wherever the handler returns it, and 403 or 413 if the cause is specific to the route.
     let answers: KeyValuePairs<Int, String>
     /// Turns an error of the handler or the ``CallerMiddleware`` into a response.
     let failure: @Sendable (any Error, Request) -> Response

@@ -19,7 +19,7 @@ enum StartPage {
             ["/"] + Route.prefixes.filter { !$0.isEmpty }.map { "\($0)/" } + [list],
             for: .anyone,
             "Lists what the process serves.",
-            answers: [200: "a page"]
+            answers: [200: "a page", 302: "a browser is redirected to the web interface"]
         ) { request, _ in
             // Probes and scripts do not ask for HTML, so they are not redirected.
             let isBrowser = request.headers[.accept]?.contains("text/html") == true

@@ -49,8 +49,11 @@ extension QueryAPI {
                         "an objective as YAML; Engram reports on it, including its history, without storing it"
                     ),
                 ],
-                answer:
-                    "`data` has [a row for each budget](../guides/objectives.md#the-report-as-json)",
+                answers: [
+                    200:
+                        "`data` has [a row for each budget](../guides/objectives.md#the-report-as-json)",
+                    404: "`name` is given, and no objective matches the parameters",
+                ],
                 objectiveReport
             )
         ]

@@ -67,17 +67,39 @@ package struct WebAPI: Sendable {
     /// They are not part of the API, so they are described in `docs/guides/web.md`.
     var routes: [Route] {
         [
-            route(["/ui/{page}"], "Shows a page of the web interface.") { request, _ in
+            Route(
+                [.get],
+                ["/ui/{page}"],
+                for: .anyone,
+                "Shows a page of the web interface.",
+                answers: [
+                    200: "the page",
+                    304: "the page still has the `ETag` that `If-None-Match` names",
+                    404: "the folder of the web interface has no `index.html`",
+                ]
+            ) { request, _ in
                 let files =
                     directory.isEmpty
                     ? try WebFiles.embedded.get() : try WebFiles.read(from: directory)
                 return try WebDocument(facts, ignoredTenants: ignoredTenants(), files)
                     .response(to: request)
             },
-            route(["/ui/files/{version}/**"], "Sends a file of the web interface.") {
+            Route(
+                [.get],
+                ["/ui/files/{version}/**"],
+                for: .anyone,
+                "Sends a file of the web interface.",
+                answers: [200: "the file", 404: "the web interface has no such file"]
+            ) {
                 try file($0, $1.parameters.getCatchAll().joined(separator: "/"))
             },
-            route(WebRedirect.paths, "Leads to the web interface.") { request, _ in
+            Route(
+                [.get],
+                WebRedirect.paths,
+                for: .anyone,
+                "Leads to the web interface.",
+                answers: [302: "`Location` names the corresponding page"]
+            ) { request, _ in
                 WebRedirect.response(to: request)
             },
             Route(
@@ -89,14 +111,6 @@ package struct WebAPI: Sendable {
                 answers: [200: "JSON with `name`, `tenants` and `scopes`"]
             ) { .json(Self.json($1)) },
         ]
-    }
-
-    private func route(
-        _ paths: [String],
-        _ summary: String,
-        _ handler: @escaping Route.Handler
-    ) -> Route {
-        Route([.get], paths, for: .anyone, summary, answers: [200: "a file"], handler: handler)
     }
 
     private func file(_ request: Request, _ path: String) throws -> Response {

@@ -29,7 +29,7 @@ extension PushAPI {
                 ],
                 answers: [
                     204:
-                        "all numeric fields are stored; `X-Engram-Warning` counts the dropped string fields",
+                        "all numeric fields are stored, unless another HA replica is elected; `X-Engram-Warning` counts the dropped string fields",
                     400: "the message says what was refused and why; the rest is stored",
                     403: "the tenant may not write",
                     413: "the request is too large",

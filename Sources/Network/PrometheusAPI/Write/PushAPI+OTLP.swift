@@ -40,8 +40,9 @@ extension PushAPI {
             scope: .write,
             "Stores OpenTelemetry metrics sent as protobuf or JSON.",
             answers: [
-                200: "everything is stored, except what `partial_success` counts",
-                400: "the body cannot be read; nothing is stored",
+                200:
+                    "everything is stored, except what `partial_success` counts; nothing is stored if another HA replica is elected",
+                400: "the body cannot be read, or its HA labels are refused; nothing is stored",
                 403: "the tenant may not write",
                 413: "the request is too large",
                 415: "the content type or encoding is not supported",
