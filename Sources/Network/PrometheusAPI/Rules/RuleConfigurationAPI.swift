@@ -83,7 +83,10 @@ package struct RuleConfigurationAPI: Sendable {
                     Self.objectives,
                 ]
                     + RuleFilter.parameters,
-                answers: [200: "YAML, or Prometheus' JSON at `/api/v1/rules`"]
+                answers: [
+                    200: "YAML, or Prometheus' JSON at `/api/v1/rules`",
+                    403: "the request asks for JSON, and the client does not have the scope `read`",
+                ]
             ) {
                 call in
                 guard let states, RulesAPI.isAsked(by: call.request, call.context) else {
