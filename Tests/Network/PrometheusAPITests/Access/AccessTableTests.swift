@@ -160,7 +160,7 @@ import Testing
                 scope: route.scope,
                 showsOnlyVisible: route.showsOnlyVisible,
                 route.summary,
-                answers: route.answers,
+                answers: [200: "always"],
                 failure: route.failure
             ) { _, _ in .text("") }
             copy.otherScope = route.otherScope

@@ -186,7 +186,7 @@ import Testing
             ]
             for (error, status, part) in errors {
                 editor.error.withLock { $0 = error }
-                let answer = try await client.post(Self.path, "{}", tenant: "a")
+                let answer = try await client.post(Self.path + "/rollback?version=8", tenant: "a")
                 #expect(answer.status == status && answer.body.contains(part), "\(answer.body)")
             }
             #expect(try await client.get(Self.path + "/history", tenant: "a").status == 503)

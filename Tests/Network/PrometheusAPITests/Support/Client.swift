@@ -23,6 +23,8 @@ struct Client: Sendable {
 
     /// Runs the body with a client of these routes.
     ///
+    /// The test fails if a route returns a status that it does not describe.
+    ///
     /// - Parameter isLive: Whether requests come over a connection, and so from an address.
     static func serve(
         _ routes: [Route],
@@ -37,7 +39,7 @@ struct Client: Sendable {
         _ body: @Sendable @escaping (Client) async throws -> Void
     ) async throws {
         let router = Router(
-            routes,
+            routes.map { $0.checkingStatuses() },
             authentication: authentication,
             corsOrigins: corsOrigins,
             ignoredTenants: ignoredTenants,
