@@ -17,7 +17,7 @@ public struct LabelMatcher: Sendable, Hashable {
     private let expression: RegularExpression?
     private var shortcut: Shortcut?
 
-    /// A way for a costly matcher (see ``isCostly``) to decide on a value without running its regular expression.
+    /// A way for a matcher to decide on a value without running its regular expression, or to reject every value.
     private indirect enum Shortcut {
         /// The hashes of the values that pass.
         case known(Set<Fingerprint>)
@@ -51,8 +51,8 @@ public struct LabelMatcher: Sendable, Hashable {
     /// Whether a label with this value matches.
     public func matches(_ text: UnsafeBufferPointer<UInt8>) -> Bool {
         switch operation {
-        case .equal: Self.equal(text, value)
-        case .notEqual: !Self.equal(text, value)
+        case .equal: Self.equal(text, value) && !wasInterrupted
+        case .notEqual: !Self.equal(text, value) && !wasInterrupted
         case .matches, .notMatches: passesExpression(text)
         }
     }
@@ -92,13 +92,11 @@ public struct LabelMatcher: Sendable, Hashable {
     /// quickly.
     ///
     /// After the interruption the matcher rejects every value, and the caller must discard the values selected so far;
-    /// see ``wasInterrupted``. Only a costly matcher (see ``isCostly``) is changed; any other matcher is returned as it
-    /// is.
+    /// see ``wasInterrupted``.
     ///
     /// - Parameter isOver: Returns whether the query has to end. Once it has returned true, it must keep returning
     ///   true.
     package func interruptible(by isOver: @escaping @Sendable () -> Bool) -> LabelMatcher {
-        guard isCostly else { return self }
         var matcher = self
         matcher.shortcut = .interruption(isOver)
         return matcher
@@ -163,6 +161,24 @@ public struct LabelMatcher: Sendable, Hashable {
         guard value.utf8.count == text.count else { return false }
         return value.utf8.withContiguousStorageIfAvailable { compareBytes(text, $0) == 0 }
             ?? text.elementsEqual(value.utf8)
+    }
+}
+
+extension [LabelMatcher] {
+    /// The most matchers of a selector whose cheap matchers run without interruption.
+    ///
+    /// Eight simple patterns take about a tenth of a second for 100,000 values.
+    private static var maximumUninterruptedCount: Int { 8 }
+
+    /// Makes the matchers of a selector interruptible if testing them can take long.
+    ///
+    /// That applies to each costly matcher, and to all matchers of a long selector, because their times add up. Other
+    /// matchers stay as they are, so that usual selectors do not call `isOver` for each value.
+    ///
+    /// - Parameter isOver: See ``LabelMatcher/interruptible(by:)``.
+    package func interruptibleIfSlow(by isOver: @escaping @Sendable () -> Bool) -> [LabelMatcher] {
+        let isLong = count > Self.maximumUninterruptedCount
+        return map { isLong || $0.isCostly ? $0.interruptible(by: isOver) : $0 }
     }
 }
 

@@ -112,7 +112,7 @@ final class TenantRead: Sendable {
         let (names, own) = tenants.pruned(matchers)
         // The matchers are interrupted when the request is cancelled or times out, and then give wrong answers. That is
         // safe, because `ReadGate` discards the result of such a request.
-        let matchers = own.map { [deadline] in $0.interruptible { deadline.wasToldToEnd } }
+        let matchers = own.interruptibleIfSlow { [deadline] in deadline.wasToldToEnd }
         return names.map { tenant in
             TenantSelection(
                 SelectRequest(tenant: tenant, matchers: matchers, range: range),

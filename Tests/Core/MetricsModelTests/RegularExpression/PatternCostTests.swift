@@ -58,4 +58,24 @@ import Testing
         #expect(matcher.interruptible { false }.matches("x"))
         #expect(!matcher.interruptible { true }.matches("x"))
     }
+
+    @Test func `cheap matchers are interrupted only in a long selector`() throws {
+        let cheap = [
+            LabelMatcher(name: "a", equals: "1"),
+            try LabelMatcher(name: "a", operation: .notEqual, value: "x"),
+            try LabelMatcher(name: "a", operation: .matches, value: "1.*"),
+            try LabelMatcher(name: "a", operation: .notMatches, value: ".*x.*"),
+        ]
+        let costly = try LabelMatcher(name: "a", operation: .matches, value: "[0-9]+")
+        func passingCount(_ matchers: [LabelMatcher], isOver: Bool) -> Int {
+            let changed = matchers.interruptibleIfSlow { isOver }
+            return changed.filter { $0.matches("1") }.count
+        }
+        let short = cheap + cheap
+        let (mixed, long) = (cheap + [costly], short + cheap)
+        #expect(passingCount(short, isOver: true) == 8)
+        #expect(passingCount(mixed, isOver: true) == 4)
+        #expect(passingCount(long, isOver: true) == 0)
+        #expect(passingCount(long, isOver: false) == 12)
+    }
 }

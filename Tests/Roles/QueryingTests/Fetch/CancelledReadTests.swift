@@ -76,4 +76,34 @@ import Testing
             }
         }
     }
+
+    @Test(arguments: ["__name__", "n"], [LabelMatcher.Operation.notMatches, .notEqual])
+    func `after a cancellation a long selector tests each value at most once`(
+        label: String,
+        operation: LabelMatcher.Operation
+    ) async throws {
+        let store = MemoryStore()
+        let samples = SampleColumns(timestamps: [1000], values: [1])
+        let all: [Labels] = (100..<300).map { Labels([("__name__", "m\($0)"), ("n", "\($0)")]) }
+        try store.add(number: 1, all.map { ($0, samples) })
+        let reader = BlockReader(store: store, cacheSize: 1 << 20, workers: SerialWorkers())
+        let matchers = try (0..<100).map { number in
+            try LabelMatcher(name: label, operation: operation, value: ".*x\(number).*")
+        }
+        func read(stoppingAt limit: Int) async throws -> (seriesCount: Int, testCount: Int) {
+            let asked = Atomic(0)
+            let stopping = matchers.interruptibleIfSlow {
+                asked.wrappingAdd(1, ordering: .relaxed).newValue >= limit
+            }
+            let request = SelectRequest(tenant: .anonymous, matchers: stopping, range: .all)
+            let found = try await reader.series(request)
+            return (found.count, asked.load(ordering: .relaxed))
+        }
+        let stopped = try await read(stoppingAt: 1000)
+        #expect(stopped.seriesCount < 200)
+        #expect(stopped.testCount < 2000)
+        let whole = try await read(stoppingAt: .max)
+        #expect(whole.seriesCount == 200)
+        #expect(whole.testCount >= 20_000)
+    }
 }
