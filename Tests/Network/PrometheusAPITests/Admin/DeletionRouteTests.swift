@@ -180,4 +180,21 @@ enum TemporaryStore {
             #expect(try await client.post(Self.path, form, tenant: "a").status == 204)
         }
     }
+
+    @Test func `a selector with too many matchers is refused, as in a dry run`() async throws {
+        try await serve { client async throws in
+            func form(_ count: Int) -> String {
+                let matchers = (1..<count).map { "a!=%22\($0)%22" }.joined(separator: ",")
+                return "match[]=up&match[]=up%7B\(matchers)%7D"
+            }
+            let preview = try await client.post(Self.path, form(1001) + "&dry_run=1", tenant: "a")
+            let refusal = try await client.post(Self.path, form(1001), tenant: "a")
+            #expect(refusal.status == 422 && refusal.body.contains("1001 matchers"))
+            #expect(refusal.status == preview.status && refusal.body == preview.body)
+            let list = try await client.get("/api/v1/admin/tsdb/deletions", tenant: "a")
+            #expect(list.body.contains(#""data":[]"#))
+            let accepted = try await client.post(Self.path, form(1000), tenant: "a")
+            #expect(accepted.status == 204)
+        }
+    }
 }
