@@ -126,7 +126,7 @@ import Testing
                 matching: Self.metric,
                 in: Self.range,
                 newFile: noFile
-            ) { labels, _ in
+            ) { labels, _, _ in
                 found.withLock { $0.append(labels) }
             }
             let isWhole = found.withLock { $0.count == Self.count && $0 == Set($0).sorted() }

@@ -258,7 +258,7 @@ import Testing
                 matching: [],
                 in: .all,
                 newFile: { throw QueryError.cancelled }
-            ) { labels, samples in
+            ) { labels, samples, _ in
                 found.withLock { $0[labels] = samples.timestamps }
             }
             #expect(counts(found.withLock { $0 }) == [8, 21])

@@ -187,7 +187,7 @@ import Testing
                 matching: metric,
                 in: range,
                 newFile: noFile
-            ) { _, _ in
+            ) { _, _, _ in
                 taken.add(1, ordering: .relaxed)
             }
             return ReadAnswer(value: taken.load(ordering: .relaxed), warnings: warnings)

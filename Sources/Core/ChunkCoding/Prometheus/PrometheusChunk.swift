@@ -30,6 +30,7 @@ package struct PrometheusChunk: Sendable, Equatable {
 
     /// The maximum number of samples in a chunk, which is the usual chunk length in Prometheus.
     package static let maximumCount = 120
+    private static let chunksPerCheck = 64
 
     /// Encodes the samples of a series as chunks, in order of time.
     ///
@@ -39,18 +40,30 @@ package struct PrometheusChunk: Sendable, Equatable {
         of samples: SampleColumns,
         keepingStarts: Bool = false
     ) -> [PrometheusChunk] {
+        chunks(of: samples, keepingStarts: keepingStarts, check: {})
+    }
+
+    /// Encodes a series like ``chunks(of:keepingStarts:)``, and calls `check` regularly if the series is long.
+    package static func chunks(
+        of samples: SampleColumns,
+        keepingStarts: Bool,
+        check: () throws -> Void
+    ) rethrows -> [PrometheusChunk] {
         var samples = samples
         if !keepingStarts {
             samples.startTimestamps = []
             samples.histograms.startTimestamps = []
         }
-        let floats = stride(from: 0, to: samples.timestamps.count, by: maximumCount).map { start in
+        var floats: [PrometheusChunk] = []
+        floats.reserveCapacity((samples.timestamps.count + maximumCount - 1) / maximumCount)
+        for start in stride(from: 0, to: samples.timestamps.count, by: maximumCount) {
+            if start > 0, floats.count.isMultiple(of: chunksPerCheck) { try check() }
             let range = start..<min(start + maximumCount, samples.timestamps.count)
-            return floatChunk(samples, range)
+            floats.append(floatChunk(samples, range))
         }
-        let histograms = PrometheusHistograms.chunks(of: samples.histograms)
+        let histograms = try PrometheusHistograms.chunks(of: samples.histograms, check: check)
         guard !histograms.isEmpty else { return floats }
-        return interleaved(floats, histograms, samples)
+        return try interleaved(floats, histograms, samples, check: check)
     }
 
     /// Orders float and histogram chunks by time.
@@ -60,8 +73,9 @@ package struct PrometheusChunk: Sendable, Equatable {
     private static func interleaved(
         _ floats: [PrometheusChunk],
         _ histograms: [PrometheusChunk],
-        _ samples: SampleColumns
-    ) -> [PrometheusChunk] {
+        _ samples: SampleColumns,
+        check: () throws -> Void
+    ) rethrows -> [PrometheusChunk] {
         guard let first = floats.first, let last = floats.last else { return histograms }
         guard
             histograms.contains(where: { $0.maxTime > first.minTime && $0.minTime < last.maxTime })
@@ -69,7 +83,12 @@ package struct PrometheusChunk: Sendable, Equatable {
         var chunks: [PrometheusChunk] = []
         let (times, others) = (samples.timestamps, samples.histograms.timestamps)
         var (float, histogram) = (0, 0)
+        var nextCheck = chunksPerCheck
         while float < times.count || histogram < others.count {
+            if chunks.count >= nextCheck {
+                try check()
+                nextCheck = chunks.count + chunksPerCheck
+            }
             let floatLimit = histogram < others.count ? others[histogram] : .max
             let floatEnd = times[float...].prefix(maximumCount).prefix { $0 <= floatLimit }.endIndex
             if floatEnd > float {
@@ -80,12 +99,13 @@ package struct PrometheusChunk: Sendable, Equatable {
             let end = others[histogram...].prefix { float == times.count || $0 < times[float] }
                 .endIndex
             let starts = samples.histograms.startTimestamps
-            chunks += PrometheusHistograms.chunks(
+            chunks += try PrometheusHistograms.chunks(
                 of: HistogramColumns(
                     timestamps: Array(others[histogram..<end]),
                     values: Array(samples.histograms.values[histogram..<end]),
                     startTimestamps: starts.isEmpty ? [] : Array(starts[histogram..<end])
-                )
+                ),
+                check: check
             )
             histogram = end
         }

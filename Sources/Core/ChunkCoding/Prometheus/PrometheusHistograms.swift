@@ -4,10 +4,15 @@ internal import MetricsModel
 ///
 /// A change of buckets or a counter reset starts a new chunk, because readers assume that a chunk contains neither.
 enum PrometheusHistograms {
-    static func chunks(of columns: HistogramColumns) -> [PrometheusChunk] {
+    /// - Parameter check: Called after every 1024 histograms.
+    static func chunks(
+        of columns: HistogramColumns,
+        check: () throws -> Void
+    ) rethrows -> [PrometheusChunk] {
         var chunks: [PrometheusChunk] = []
         var start = 0
         for index in columns.values.indices.dropFirst() {
+            if index.isMultiple(of: 1024) { try check() }
             let isFull = index - start == PrometheusChunk.maximumCount
             if isFull || !columns.values[index].continues(columns.values[index - 1]) {
                 chunks.append(chunk(columns, start..<index))

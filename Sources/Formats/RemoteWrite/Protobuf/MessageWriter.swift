@@ -44,12 +44,15 @@ package struct MessageWriter: Sendable {
     package mutating func raw(_ fields: [UInt8]) { bytes.append(contentsOf: fields) }
 
     /// Writes a nested message, whose fields the closure writes.
-    package mutating func message(_ field: UInt64, _ body: (inout MessageWriter) -> Void) {
+    package mutating func message(
+        _ field: UInt64,
+        _ body: (inout MessageWriter) throws -> Void
+    ) rethrows {
         bytes.appendVarint(field << 3 | 2)
         // Reserve one byte for the size, which is enough for most messages.
         bytes.append(0)
         let start = bytes.count
-        body(&self)
+        try body(&self)
         let size = bytes.count - start
         guard size >= 0x80 else {
             bytes[start - 1] = UInt8(size)

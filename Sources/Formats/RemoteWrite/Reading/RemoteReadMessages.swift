@@ -4,17 +4,29 @@ package import MetricsModel
 package enum RemoteReadMessages {
     /// Encodes one series as an element of the repeated series field of a `prometheus.QueryResult`.
     package static func series(_ labels: Labels, _ samples: SampleColumns) -> [UInt8] {
+        series(labels, samples, check: {})
+    }
+
+    /// Encodes one series like ``series(_:_:)``, and calls `check` after every 8192 floats or 1024 histograms.
+    package static func series(
+        _ labels: Labels,
+        _ samples: SampleColumns,
+        check: () throws -> Void
+    ) rethrows -> [UInt8] {
         var result = MessageWriter()
-        result.message(1) { series in
+        try result.message(1) { series in
             series.raw(labels.key)
-            for (timestamp, value) in zip(samples.timestamps, samples.values) {
+            let floats = zip(samples.timestamps, samples.values)
+            for (index, (timestamp, value)) in floats.enumerated() {
+                if index > 0, index.isMultiple(of: 8192) { try check() }
                 series.message(2) { sample in
                     sample.double(1, value)
                     sample.varint(2, UInt64(bitPattern: timestamp))
                 }
             }
-            let histograms = samples.histograms
-            for (timestamp, histogram) in zip(histograms.timestamps, histograms.values) {
+            let histograms = zip(samples.histograms.timestamps, samples.histograms.values)
+            for (index, (timestamp, histogram)) in histograms.enumerated() {
+                if index > 0, index.isMultiple(of: 1024) { try check() }
                 series.message(4) { write(histogram, timestamp, to: &$0) }
             }
         }

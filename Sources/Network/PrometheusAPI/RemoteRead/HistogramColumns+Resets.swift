@@ -7,8 +7,11 @@ extension HistogramColumns {
     /// has buckets beyond the end of the new histogram, Prometheus checks only the first of those buckets. If that
     /// bucket is empty, Prometheus misses the reset, although a later bucket has lost its count. The appended bucket
     /// makes the comparison reach the last populated bucket. Prometheus' own storage pads histograms in the same way.
-    mutating func exposeResets() {
+    ///
+    /// - Parameter check: Called after every 1024 histograms.
+    mutating func exposeResets(check: () throws -> Void) rethrows {
         for index in values.indices.dropFirst() {
+            if index.isMultiple(of: 1024) { try check() }
             let (last, next) = (values[index - 1], values[index])
             // Skip gauges and stale markers. Also skip a histogram with a higher schema or different bounds than the
             // previous one, because such a change already signals a reset.

@@ -62,11 +62,12 @@ extension QueryAPI {
                     matching: matchers,
                     in: range,
                     newFile: { try ReadSpool(in: spoolDirectories, context.memory) },
-                    { labels, samples in
+                    { labels, samples, check in
                         let isRepeated = selectors[..<index].contains { earlier in
                             earlier.allSatisfy { $0.matches(labels.value(of: $0.name) ?? "") }
                         }
-                        if !isRepeated { try checkSize(try answer.add(labels, samples), tenants) }
+                        guard !isRepeated else { return }
+                        try checkSize(try answer.add(labels, samples, check), tenants)
                     }
                 )
                 warnings += found.filter { !warnings.contains($0) }
@@ -88,15 +89,18 @@ extension QueryAPI {
 }
 
 /// Writes the JSON lines of an export, and limits the samples per line so that each line takes little memory.
-private final class ExportAnswer: Sendable {
+final class ExportAnswer: Sendable {
     private static let floatsInLine = 10_000
+    private static let histogramsPerCheck = 1024
 
     let spool: Mutex<AnswerSpool>
 
     init(_ spool: AnswerSpool) { self.spool = Mutex(spool) }
 
+    /// Adds the lines of a series, and calls `check` regularly if the series is long.
+    ///
     /// - Returns: The total size in bytes of all lines so far.
-    func add(_ labels: Labels, _ samples: SampleColumns) throws -> Int {
+    func add(_ labels: Labels, _ samples: SampleColumns, _ check: () throws -> Void) throws -> Int {
         var (writer, line) = (JSONLinesWriter(), SampleColumns())
         func endLine() throws {
             writer.add(labels, line, exemplars: [])
@@ -109,10 +113,12 @@ private final class ExportAnswer: Sendable {
             line.append(timestamp: time, value: samples.values[index], start: start)
             if line.count == Self.floatsInLine || index == samples.timestamps.count - 1 {
                 try endLine()
+                if index < samples.timestamps.count - 1 { try check() }
             }
         }
         let histograms = samples.histograms
         for (index, time) in histograms.timestamps.enumerated() {
+            if index > 0, index.isMultiple(of: Self.histogramsPerCheck) { try check() }
             let start = histograms.startTimestamps.isEmpty ? 0 : histograms.startTimestamps[index]
             line.histograms.append(timestamp: time, value: histograms.values[index], start: start)
             try endLine()

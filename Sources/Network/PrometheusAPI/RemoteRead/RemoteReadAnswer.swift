@@ -31,6 +31,8 @@ final class RemoteReadAnswer: Sendable {
 
     /// The pending series are compressed as one part as soon as they reach this size in bytes.
     private static let partSize = 256 << 10
+    /// The maximum number of bytes that are compressed at once, so that a read can stop within a long series.
+    private static let maximumPartSize = 4 << 20
     /// The maximum size in bytes of the chunks in a message, unless a single chunk is larger.
     ///
     /// Prometheus treats each message as a separate series, so the limit is high enough for nearly every series to fit
@@ -52,18 +54,27 @@ final class RemoteReadAnswer: Sendable {
         state = Mutex(State(spool: spool))
     }
 
-    /// Adds the next series of the current query.
-    @Sendable func add(_ labels: Labels, _ samples: SampleColumns) throws {
+    /// Adds the next series of the current query, and calls `check` regularly if the series is long.
+    @Sendable func add(
+        _ labels: Labels,
+        _ samples: SampleColumns,
+        _ check: @Sendable () throws -> Void
+    ) throws {
         var samples = samples
-        samples.histograms.exposeResets()
+        try samples.histograms.exposeResets(check: check)
         try state.withLock { state in
             switch form {
             case .samples:
-                state.pending += RemoteReadMessages.series(labels, samples)
-                if state.pending.count >= Self.partSize { try compress(&state) }
+                state.pending += try RemoteReadMessages.series(labels, samples, check: check)
+                if state.pending.count >= Self.partSize { try compress(&state, check: check) }
             case .streamedChunks:
-                let all = PrometheusChunk.chunks(of: samples, keepingStarts: keepsStarts)
-                for chunks in Self.frames(all) {
+                let all = try PrometheusChunk.chunks(
+                    of: samples,
+                    keepingStarts: keepsStarts,
+                    check: check
+                )
+                for (index, chunks) in Self.frames(all).enumerated() {
+                    if index > 0 { try check() }
                     let frame = RemoteReadMessages.frame(labels, chunks, query: state.queryCount)
                     try checkSize(state.spool.count + frame.count)
                     try state.spool.append(frame)
@@ -98,7 +109,7 @@ final class RemoteReadAnswer: Sendable {
         try state.withLock { state in
             state.queryCount += 1
             guard form == .samples else { return }
-            try compress(&state)
+            try compress(&state, check: {})
             let beginning = RemoteReadMessages.beginning(ofResultWith: state.querySize)
             state.size += beginning.count + state.querySize
             state.beginnings.append((state.queryStart, SnappyBlock.part(beginning)))
@@ -107,11 +118,16 @@ final class RemoteReadAnswer: Sendable {
         }
     }
 
-    private func compress(_ state: inout State) throws {
+    private func compress(_ state: inout State, check: @Sendable () throws -> Void) throws {
         guard !state.pending.isEmpty else { return }
         state.querySize += state.pending.count
         try checkSize(state.size + state.querySize)
-        try state.spool.append(SnappyBlock.part(state.pending))
+        for start in stride(from: 0, to: state.pending.count, by: Self.maximumPartSize) {
+            if start > 0 { try check() }
+            let end = min(start + Self.maximumPartSize, state.pending.count)
+            let part = SnappyBlock.part(Array(state.pending[start..<end]))
+            try state.spool.append(part)
+        }
         state.pending.removeAll(keepingCapacity: true)
     }
 

@@ -13,6 +13,8 @@ package struct SeriesReader: Sendable {
     var settings: QueryingSettings { gate.settings }
 
     typealias TakeSamples = @Sendable (Labels, SampleColumns) throws -> Void
+    /// Lets other queries compute if it is their turn, and throws if the read was cancelled or has timed out.
+    package typealias Check = @Sendable () throws -> Void
 
     /// Reads the samples of all matching series, one series after the other in the order of their labels.
     ///
@@ -22,6 +24,7 @@ package struct SeriesReader: Sendable {
     ///   - newFile: Creates a temporary file for the series that do not fit into memory. The closure and the file's
     ///     methods throw ``QueryError``.
     ///   - take: Receives the samples within the range; called on other threads, but never twice at the same time.
+    ///     It must call its third argument regularly while it works on a long series.
     /// - Returns: Warnings about what the samples may lack.
     /// - Throws: ``QueryError``, also if a file cannot be written, or the error of `take`.
     package func readSeries(
@@ -29,7 +32,7 @@ package struct SeriesReader: Sendable {
         matching matchers: [LabelMatcher],
         in range: TimeRange,
         newFile: @escaping @Sendable () throws -> any ScratchFile,
-        _ take: @escaping @Sendable (Labels, SampleColumns) throws -> Void
+        _ take: @escaping @Sendable (Labels, SampleColumns, Check) throws -> Void
     ) async throws -> [String] {
         let deltas = DeltaWarning()
         let warnings = try await reading(
@@ -39,9 +42,10 @@ package struct SeriesReader: Sendable {
             in: range,
             newFile: newFile
         ) { read in
+            let check: Check = { try read.running.giveWay() }
             try await self.run(read, matchers) { labels, samples in
                 deltas.note(labels)
-                try take(labels, samples)
+                try take(labels, samples, check)
             }
         }
         return warnings + deltas.texts(advice: "query them with sum_over_time instead of increase")

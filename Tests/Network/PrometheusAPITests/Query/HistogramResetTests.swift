@@ -17,7 +17,7 @@ import Testing
 
     private static func padded(_ values: [Histogram]) -> [Histogram] {
         var columns = HistogramColumns(timestamps: values.indices.map { Int64($0) }, values: values)
-        columns.exposeResets()
+        columns.exposeResets(check: {})
         return columns.values
     }
 

@@ -91,7 +91,7 @@ import Testing
                 matching: matchers,
                 in: range,
                 newFile: noFile
-            ) { _, _ in
+            ) { _, _, _ in
                 taken.add("series")
             }
             return !taken.all.isEmpty

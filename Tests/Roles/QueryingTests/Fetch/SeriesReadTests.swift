@@ -65,7 +65,7 @@ import Testing
                 in: .all
             ) {
                 MemoryFile()
-            } _: { _, samples in
+            } _: { _, samples, _ in
                 taken.withLock { $0 = ($0.series + 1, $0.samples + samples.count) }
             }
         }
@@ -91,7 +91,7 @@ import Testing
         _ = try await querier.seriesReader.readSeries(of: TenantSet(tenant), matching: [], in: .all)
         {
             MemoryFile()
-        } _: { _, _ in
+        } _: { _, _, _ in
             charged.withLock { $0 = querier.chargedSize }
         }
         #expect(charged.withLock { $0 } >= 2 * 16 * times.count)
@@ -161,7 +161,7 @@ import Testing
             in: .all
         ) {
             MemoryFile()
-        } _: { labels, samples in
+        } _: { labels, samples, _ in
             let text = "\(labels) \(samples.timestamps) \(Int(samples.values[0]))"
             found.withLock { $0.append((labels, text)) }
         }
@@ -224,7 +224,7 @@ import Testing
                 in: .all
             ) {
                 throw QueryError.unavailable("the disk is full")
-            } _: { _, _ in
+            } _: { _, _, _ in
             }
         }
         #expect(error?.description == "the disk is full")
@@ -247,7 +247,7 @@ import Testing
                     in: .all
                 ) {
                     MemoryFile()
-                } _: { _, _ in
+                } _: { _, _, _ in
                     found.withLock { $0 += 1 }
                 }
             } catch QueryError.unavailable(let text) {
