@@ -43,4 +43,40 @@ import Testing
         #expect(state.rules.map(\.digest) == fresh.map(\.digest))
         #expect(state.abandoned == old.flatMap(\.written))
     }
+
+    @Test(arguments: 0..<50 as Range<UInt64>)
+    func `each group takes over the states that a search through all of them finds`(seed: UInt64) {
+        var random = SeededGenerator(seed: seed)
+        var departed = Self.group(using: &random).rules.map(RuleState.init)
+        for index in departed.indices { departed[index].evaluatedAt = Int64(index) }
+        let pool = RuleStatePool(departed)
+        for _ in 0..<3 {
+            var state = GroupState()
+            state.adapt(to: Self.group(using: &random))
+            var rest = departed
+            var expected = state.rules
+            for (index, rule) in state.rules.enumerated() where rule.kind == .alerting {
+                let same = rest.indices.filter { rest[$0].identity == rule.identity }
+                let unchanged = same.filter { rest[$0].digest == rule.digest }
+                guard let position = unchanged.first ?? same.first else { continue }
+                expected[index] = rest.remove(at: position)
+            }
+            state.takeOver(pool)
+            #expect(state.rules == expected)
+        }
+    }
+
+    @Test func `taking a state from a copy of a pool copies no other state`() {
+        let states = (0..<100).map {
+            RuleState(Rule(kind: .alerting, name: "a\($0)", expression: "up"))
+        }
+        let pool = RuleStatePool(states)
+        for (index, state) in states.enumerated() {
+            var copy = pool
+            let found = copy.take(unchanged: state)
+            #expect(found == state)
+            #expect(copy.taken == [index])
+            #expect(copy.states.isCopy(of: pool.states))
+        }
+    }
 }

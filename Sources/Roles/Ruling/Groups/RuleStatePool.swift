@@ -2,8 +2,8 @@ internal import MetricsModel
 
 /// Rule states that wait to be matched with rules; each state can be taken once.
 ///
-/// The states are indexed, because the ruler matches them under a lock that all tenants share, and a group may have tens
-/// of thousands of rules.
+/// The states are indexed, because a group may have tens of thousands of rules. Taking a state changes neither the states
+/// nor the indexes, so each group can take from its own copy of a large pool at a cost that depends only on its rules.
 package struct RuleStatePool {
     private struct Definition: Hashable {
         let identity: RuleState.Identity
@@ -15,18 +15,37 @@ package struct RuleStatePool {
         }
     }
 
-    /// The states in their original order; nil for a state that has been taken.
-    private var states: [RuleState?]
-    private var byIdentity: [RuleState.Identity: ArraySlice<Int>] = [:]
-    private var byDefinition: [Definition: ArraySlice<Int>] = [:]
+    /// The positions of the states that have each key.
+    private struct Index<Key: Hashable> {
+        private let positions: [Key: [Int]]
+        /// For each key, the positions that have not been tried; there is no entry until the key is first used.
+        private var untried: [Key: ArraySlice<Int>] = [:]
+
+        init(_ keys: [Key]) { positions = Dictionary(grouping: keys.indices) { keys[$0] } }
+
+        /// Returns the first position of the key that is not in `taken`, and adds it to `taken`.
+        mutating func take(_ key: Key, _ taken: inout Set<Int>) -> Int? {
+            guard var rest = untried[key] ?? positions[key].map({ $0[...] }) else { return nil }
+            defer { untried[key] = rest }
+            while let position = rest.popFirst() {
+                if taken.insert(position).inserted { return position }
+            }
+            return nil
+        }
+    }
+
+    /// The states in their original order, including those that have been taken.
+    let states: [RuleState]
+    /// The positions of the states that have been taken.
+    private(set) var taken: Set<Int> = []
+    private var byIdentity: Index<RuleState.Identity>
+    private var byDefinition: Index<Definition>
 
     /// - Parameter states: If several states match a rule, the first of them is taken.
     init(_ states: [RuleState]) {
         self.states = states
-        for (index, state) in states.enumerated() {
-            byIdentity[state.identity, default: []].append(index)
-            byDefinition[Definition(state), default: []].append(index)
-        }
+        byIdentity = Index(states.map(\.identity))
+        byDefinition = Index(states.map { Definition($0) })
     }
 
     /// Creates a pool that prefers the rules that were evaluated last.
@@ -35,28 +54,17 @@ package struct RuleStatePool {
     }
 
     /// The states that have not been taken.
-    var rest: [RuleState] { states.compactMap(\.self) }
+    var rest: [RuleState] { states.indices.filter { !taken.contains($0) }.map { states[$0] } }
 
     /// Takes a state of the same rule with the same expression and `for`.
     mutating func take(unchanged rule: RuleState) -> RuleState? {
-        Self.take(Definition(rule), by: &byDefinition, from: &states)
+        guard let position = byDefinition.take(Definition(rule), &taken) else { return nil }
+        return states[position]
     }
 
     /// Takes a state of the same rule, whatever its expression and `for` were.
     mutating func take(same rule: RuleState) -> RuleState? {
-        Self.take(rule.identity, by: &byIdentity, from: &states)
-    }
-
-    private static func take<Key>(
-        _ key: Key,
-        by index: inout [Key: ArraySlice<Int>],
-        from states: inout [RuleState?]
-    ) -> RuleState? {
-        // Look before changing the index, so that a copy of the pool stays shared until a rule matches.
-        guard index[key] != nil else { return nil }
-        while let position = index[key]?.popFirst() {
-            if let state = states[position].take() { return state }
-        }
-        return nil
+        guard let position = byIdentity.take(rule.identity, &taken) else { return nil }
+        return states[position]
     }
 }
