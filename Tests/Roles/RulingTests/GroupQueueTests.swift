@@ -21,7 +21,7 @@ import Testing
         queue.begin(queue.keep(HeldPartition.all), with: [:], at: schedule.offset)
         let change = schedule.offset + 40 * Self.minute
         queue.replaceGroups([key: RuleGroup(name: "g0", interval: Self.minute)], at: change)
-        let due = queue.takeDue(at: change + Self.minute, atMost: 1) { _ in true }
+        let due = queue.matchAndTakeDue(at: change + Self.minute, atMost: 1)
         #expect(due.map(\.times.count) == [1])
     }
 
@@ -39,12 +39,12 @@ import Testing
             with: [kept: state, gone: state, other: state],
             at: 0
         )
-        let early = queue.takeDue(at: now, atMost: 4) { _ in true }
+        let early = queue.matchAndTakeDue(at: now, atMost: 4)
         let ended = queue.takeRemoved(at: now) { _ in true }
         #expect(early.map(\.key) == [other] && ended.isEmpty)
 
         queue.replaceGroups([kept: group, other: group], at: now)
-        let late = queue.takeDue(at: now, atMost: 4) { _ in true }
+        let late = queue.matchAndTakeDue(at: now, atMost: 4)
         let removed = queue.takeRemoved(at: now + 10 * Self.minute) { _ in true }
         #expect(late.map(\.key) == [kept] && late.map(\.times.count) == [5])
         #expect(removed.map(\.key) == [gone])
@@ -59,23 +59,23 @@ import Testing
         var queue = GroupQueue(settings: RulingSettings())
         queue.replaceGroups(groups, at: 0)
         queue.begin(queue.keep(HeldPartition.all), with: [:], at: 0)
-        let first = queue.takeDue(at: 5 * Self.minute, atMost: 4) { _ in true }
+        let first = queue.matchAndTakeDue(at: 5 * Self.minute, atMost: 4)
         #expect(first.count == 4)
 
         for number in 0..<3 {
             groups[try Self.key("calm", number)] = RuleGroup(name: "g\(number)")
         }
         queue.replaceGroups(groups, at: 5 * Self.minute)
-        let second = queue.takeDue(at: 6 * Self.minute, atMost: 4) { _ in true }
+        let second = queue.matchAndTakeDue(at: 6 * Self.minute, atMost: 4)
         try #require(second.map(\.key.tenant.name) == ["calm", "calm"])
         // One slow group of the calm tenant does not block its other groups.
         queue.end(second[1].key)
-        let third = queue.takeDue(at: 6 * Self.minute, atMost: 4) { _ in true }
+        let third = queue.matchAndTakeDue(at: 6 * Self.minute, atMost: 4)
         #expect(third.map(\.key.tenant.name) == ["calm"])
 
         for group in first.prefix(2) + third { queue.end(group.key) }
         // The usual maximum allows one more evaluation, and the calm tenant has fewer.
-        let fourth = queue.takeDue(at: 6 * Self.minute, atMost: 4) { _ in true }
+        let fourth = queue.matchAndTakeDue(at: 6 * Self.minute, atMost: 4)
         #expect(fourth.map(\.key.tenant.name) == ["calm"])
     }
 
@@ -90,7 +90,7 @@ import Testing
             }
             queue.replaceGroups(groups, at: tenant * Self.minute)
             counts.append(
-                queue.takeDue(at: (tenant + 1) * Self.minute, atMost: 4) { _ in true }.count
+                queue.matchAndTakeDue(at: (tenant + 1) * Self.minute, atMost: 4).count
             )
         }
         #expect(counts == [4, 2, 2, 1, 1, 1, 1, 1, 1, 1, 1, 0])

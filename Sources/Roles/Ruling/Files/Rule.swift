@@ -109,4 +109,14 @@ package struct RuleGroup: Sendable {
         self.limit = limit
         self.rules = rules
     }
+
+    /// Whether one group is an unmodified copy of the other, in a time that does not depend on the number of rules.
+    ///
+    /// Groups that were parsed separately are not copies, even from the same text.
+    func isCopy(of other: RuleGroup) -> Bool {
+        rules.isCopy(of: other.rules) && objectiveRules === other.objectiveRules
+            && interval == other.interval && queryOffset == other.queryOffset
+            && limit == other.limit
+            && sourceTenants == other.sourceTenants && ByteString(name) == ByteString(other.name)
+    }
 }

@@ -11,7 +11,8 @@ extension GroupQueue {
         if isHeld: (HeldPartition) -> Bool
     ) -> [(group: RuleGroupKey, alerts: [AlertNotification])] {
         var reminders: [(group: RuleGroupKey, alerts: [AlertNotification])] = []
-        for (key, var entry) in entries where entry.state.hasAlerts && isHeld(entry.partition) {
+        for (key, var entry) in entries
+        where entry.isMatched && entry.state.hasAlerts && isHeld(entry.partition) {
             let alerts = entry.reminder.takeDue(
                 of: entry.group,
                 entry.state,

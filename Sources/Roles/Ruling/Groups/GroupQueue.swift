@@ -3,6 +3,9 @@ package import MetricsModel
 
 /// The rule groups of all tenants, and the schedule of the groups that this worker evaluates.
 ///
+/// All tenants share the queue's lock, so the queue does not match rules with their states itself. A group that is added,
+/// resumed or changed waits in ``groupsToMatch`` until the caller has done that; see ``RuleMatching``.
+///
 /// Times are milliseconds since the Unix epoch.
 package struct GroupQueue: Sendable {
     /// The delay in milliseconds before retrying after the cluster did not respond.
@@ -22,8 +25,8 @@ package struct GroupQueue: Sendable {
     let settings: RulingSettings
     /// All groups in force, including those that other workers evaluate.
     private(set) var groups: [RuleGroupKey: RuleGroup] = [:]
-    /// The time at which each stored group was written.
-    private var storedAt: [RuleGroupKey: Int64] = [:]
+    /// The version of each of the ``groups``.
+    private(set) var versions: [RuleGroupKey: GroupVersion] = [:]
     /// For each tenant and metric name, the groups that record that metric.
     private(set) var recorders: [TenantID: [ByteString: Set<RuleGroupKey>]] = [:]
     /// The partitions of the rule groups that this worker evaluates, by number.
@@ -46,7 +49,7 @@ package struct GroupQueue: Sendable {
             if entry.state.isQuarantined { counts.quarantined += 1 }
             guard !entry.state.isStopped else { return }
             if entry.isPostponed { counts.waiting += 1 }
-            counts.failingRules += entry.state.rules.count { $0.health == .failed }
+            counts.failingRules += entry.failingCount
         }
     }
 
@@ -60,38 +63,36 @@ package struct GroupQueue: Sendable {
     /// Replaces all groups.
     ///
     /// - Parameters:
-    ///   - storedAt: When groups were written to the store; groups from files have no entry.
+    ///   - replacement: The new groups, compared with the current ``groups`` and ``versions``.
     ///   - loading: The tenants whose groups are still being parsed. If a stored state of such a tenant matches no
     ///     group yet, the state is kept in `unmatched` for a later call.
     /// - Returns: The groups that this call has resumed from a state in `unmatched`, if that state is quarantined.
     @discardableResult
-    package mutating func replaceGroups(
-        _ groups: [RuleGroupKey: RuleGroup],
-        storedAt: [RuleGroupKey: Int64] = [:],
+    mutating func replaceGroups(
+        with replacement: GroupReplacement,
         loading: Set<TenantID> = [],
         at now: Int64
     ) -> [RuleGroupKey] {
-        self.groups = groups
+        groups = replacement.groups
+        versions = replacement.versions
         self.loading = loading
-        self.storedAt = storedAt
-        recorders = groups.reduce(into: [:]) { recorders, group in
-            for rule in group.value.rules where rule.kind == .recording {
-                recorders[group.key.tenant, default: [:]][ByteString(rule.name), default: []]
-                    .insert(group.key)
-            }
-        }
+        for (key, recordings) in replacement.changes { updateRecorders(key, recordings) }
         for (key, entry) in entries where groups[key] == nil {
             entries[key] = nil
             remove(key, entry.state, entry.partition, entry.schedule.interval, at: now)
         }
         for (key, group) in groups {
             if var entry = entries[key] {
-                let version = GroupVersion(group, storedAt: storedAt[key])
-                if version != entry.version { entry.isProven = false }
-                entry.group = group
-                entry.version = version
-                entry.reschedule(schedule(key, group), at: now)
-                entry.adapt(at: now)
+                if replacement.changes[key] != nil, let version = versions[key] {
+                    if version != entry.version { entry.isProven = false }
+                    entry.group = group
+                    entry.version = version
+                    entry.reschedule(schedule(key, group), at: now)
+                    entry.awaitMatching(at: now)
+                } else if entry.isMatched {
+                    // A rule that this group gained earlier may have left its former group only now.
+                    entry.awaitsAlerts = entry.hasNewAlertingRules
+                }
                 entries[key] = entry
             } else if unmatched[key] == nil, let partition = partitions[key.partition] {
                 var state = removed.removeValue(forKey: key)?.state
@@ -104,6 +105,19 @@ package struct GroupQueue: Sendable {
         let quarantined = states.keys.filter { entries[$0]?.state.isQuarantined == true }
         for key in quarantined { entries[key]?.isUnsaved = true }
         return quarantined.sorted(by: <)
+    }
+
+    private mutating func updateRecorders(
+        _ key: RuleGroupKey,
+        _ recordings: GroupReplacement.Recordings
+    ) {
+        var metrics = recorders.removeValue(forKey: key.tenant) ?? [:]
+        for name in recordings.added { metrics[name, default: []].insert(key) }
+        for name in recordings.removed {
+            metrics[name]?.remove(key)
+            if metrics[name]?.isEmpty == true { metrics[name] = nil }
+        }
+        if !metrics.isEmpty { recorders[key.tenant] = metrics }
     }
 
     /// Gives up all partitions that are not in `current`.
@@ -160,18 +174,19 @@ package struct GroupQueue: Sendable {
         _ partition: HeldPartition,
         at now: Int64
     ) {
+        guard let version = versions[key] else { return }
         let schedule = schedule(key, group)
         var state = known ?? GroupState()
         // A new group starts with its next scheduled time, and does not catch up on earlier times.
         state.lastSlot = state.lastSlot ?? schedule.latest(at: now)
         var entry = ScheduledGroup(
             group: group,
-            version: GroupVersion(group, storedAt: storedAt[key]),
+            version: version,
             state: state,
             schedule: schedule,
             partition: partition
         )
-        entry.adapt(at: now)
+        entry.awaitMatching(at: now)
         entries[key] = entry
     }
 
@@ -199,7 +214,7 @@ package struct GroupQueue: Sendable {
         )
     }
 
-    /// The groups of a tenant that this worker evaluates.
+    /// The groups of a tenant that this worker evaluates; the states of ``groupsToMatch`` are not adapted yet.
     package func evaluatedGroups(of tenant: TenantID) -> [RuleGroupKey: EvaluatedGroup] {
         entries.filter { $0.key.tenant == tenant }.reduce(into: [:]) { groups, element in
             groups[element.key] = EvaluatedGroup(
@@ -208,28 +223,6 @@ package struct GroupQueue: Sendable {
                 state: element.value.state,
                 interval: element.value.schedule.interval
             )
-        }
-    }
-
-    /// Tenants whose groups wait for ``takeOverAlerts(of:from:)``.
-    package var tenantsWithNewAlerts: [TenantID] {
-        Set(entries.filter(\.value.awaitsAlerts).map(\.key.tenant)).sorted()
-    }
-
-    /// Lets alerting rules that have moved to another group, or whose group was renamed, keep their alerts.
-    ///
-    /// - Parameter states: The states of all groups of the tenant, including removed groups.
-    package mutating func takeOverAlerts(
-        of tenant: TenantID,
-        from states: [RuleGroupKey: GroupState]
-    ) {
-        let departed = states.sorted { $0.key < $1.key }.flatMap { key, state in
-            state.departures(from: groups[key])
-        }
-        let pool = RuleStatePool(departed)
-        for (key, entry) in entries where key.tenant == tenant && entry.awaitsAlerts {
-            entries[key]?.state.takeOver(pool)
-            entries[key]?.awaitsAlerts = false
         }
     }
 
@@ -330,6 +323,8 @@ package struct GroupQueue: Sendable {
     }
 
     /// Records the state after an evaluation.
+    ///
+    /// If the group has changed during the evaluation, the state has to be matched with the new rules again.
     package mutating func evaluated(_ due: DueGroup, _ state: GroupState, at now: Int64) {
         guard var entry = entries[due.key], entry.partition == due.partition else { return }
         // `isProven` means that this process has completed an evaluation of the group's current definition. Compare the
@@ -340,7 +335,8 @@ package struct GroupQueue: Sendable {
         if !state.rules.contains(where: { $0.wasUnavailable == true }) {
             entry.unavailableSince = nil
         }
-        entry.adapt(at: now)
+        entry.awaitMatching(at: now)
+        if entry.group.isCopy(of: due.group) { entry.noteMatched() }
         entries[due.key] = entry
     }
 

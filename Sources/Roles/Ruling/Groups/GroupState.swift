@@ -59,7 +59,7 @@ package struct GroupState: Sendable, Equatable, Codable {
     /// Among rules with the same name and labels, those with the same expression and `for` are matched first.
     package mutating func adapt(to group: RuleGroup) {
         let fresh = group.rules.map(RuleState.init)
-        // This method also runs after each evaluation, and then the group is usually unchanged.
+        // The rules are usually unchanged, for example when a stored state is resumed.
         let isCurrent = rules.elementsEqual(fresh) {
             $0.digest == $1.digest && $0.identity == $1.identity
         }

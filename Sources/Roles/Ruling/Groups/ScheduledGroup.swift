@@ -21,6 +21,12 @@ struct ScheduledGroup: Sendable {
     var unfinishedCount: Int?
     /// Whether the cluster did not answer in the last evaluation.
     var isPostponed = false
+    /// Whether the rule states belong to the rules of `group`; until then, no evaluation begins and no alert is resent.
+    var isMatched = false
+    /// The number of rules whose last evaluation failed, as of ``summarizeRules()``.
+    var failingCount = 0
+    /// Whether any alerting rule has never been evaluated, as of ``summarizeRules()``.
+    var hasNewAlertingRules = false
     /// Whether the next evaluation waits until the ruler has looked up the alerts that a new rule may have had in
     /// another group.
     var awaitsAlerts = false
@@ -40,16 +46,29 @@ struct ScheduledGroup: Sendable {
     /// Ingesters report only samples that have arrived since they started.
     var hadSentSamples = false
     var reminder = AlertReminder()
-    /// The receipts that arrived during an evaluation, which works on a copy of the state.
+    /// The receipts that arrived during an evaluation or a ``RuleMatching``, which work on a copy of the state.
     var receipts: [AlertReceipt] = []
 
     var isSuspect: Bool { state.deathCount > 0 }
 
-    /// Prepares the state for the rules of the group.
-    mutating func adapt(at now: Int64) {
+    /// Records the group's version in the state, and makes the group wait for a ``RuleMatching``.
+    mutating func awaitMatching(at now: Int64) {
         state.take(version, at: now, latestSlot: schedule.latest(at: now))
-        state.adapt(to: group)
-        awaitsAlerts = state.rules.contains(where: \.mayHaveEarlierAlerts)
+        isMatched = false
+        awaitsAlerts = false
+    }
+
+    /// Records that the rule states belong to the rules of the group.
+    mutating func noteMatched() {
+        isMatched = true
+        summarizeRules()
+        awaitsAlerts = hasNewAlertingRules
+    }
+
+    /// Updates the figures that spare the queue from reading the rule states of unchanged groups.
+    mutating func summarizeRules() {
+        failingCount = state.rules.count { $0.health == .failed }
+        hasNewAlertingRules = state.rules.contains(where: \.mayHaveEarlierAlerts)
     }
 
     /// Switches to a new schedule.
@@ -87,7 +106,7 @@ struct ScheduledGroup: Sendable {
 
     func isDue(at now: Int64) -> Bool {
         let waits = retryAt > now && retryAt <= now + GroupQueue.retryInterval
-        return !waits && !awaitsAlerts && !state.isStopped
+        return !waits && isMatched && !awaitsAlerts && !state.isStopped
             && schedule.latest(at: now) > last(at: now)
     }
 
@@ -103,11 +122,12 @@ struct ScheduledGroup: Sendable {
         backlog = BacklogWait()
         state.postpone(because: reason)
         state.endEvaluation(isComplete: false)
+        summarizeRules()
     }
 
     /// Moves the receipts into the state; no evaluation may be under way.
     mutating func applyReceipts() {
-        guard !receipts.isEmpty else { return }
+        guard isMatched, !receipts.isEmpty else { return }
         let byLabels = Dictionary(grouping: receipts, by: \.labels)
         receipts = []
         for index in state.rules.indices where state.rules[index].alerts.take(byLabels) {

@@ -128,6 +128,7 @@ extension Ruler {
             queue.evaluated(due, state, at: now)
             if !alerts.isEmpty { sink.send(alerts, of: due.key) }
         }
+        matchRules(of: due.key)
         return state
     }
 
@@ -239,5 +240,6 @@ extension Ruler {
         claims.withLock { $0[due.key] = nil }
         guard await save(state, of: due.key, due.partition) != .lost else { return }
         queue.withLock { $0.evaluated(due, state, at: now) }
+        matchRules(of: due.key)
     }
 }

@@ -73,12 +73,17 @@ package final class Ruler: Sendable {
 
     /// The groups of a tenant that this process evaluates.
     package func groups(of tenant: TenantID) -> [RuleGroupKey: EvaluatedGroup] {
-        queue.withLock { $0.evaluatedGroups(of: tenant) }
+        let (found, waiting) = queue.withLock { ($0.evaluatedGroups(of: tenant), $0.groupsToMatch) }
+        var groups = found
+        for key in waiting {
+            if let group = groups[key]?.group { groups[key]?.state.adapt(to: group) }
+        }
+        return groups
     }
 
     var counts: GroupCounts { queue.withLock { $0.counts } }
 
-    /// Replaces all groups.
+    /// Replaces all groups; calls must not overlap.
     ///
     /// - Parameters:
     ///   - storedAt: When groups were written to the store; groups from files have no entry.
@@ -93,11 +98,35 @@ package final class Ruler: Sendable {
     ) {
         let tenants = formerTenants.union(groups.keys.map(\.tenant))
         conditions.withLock { $0.hasSeveralTenants = tenants.count > 1 }
-        let quarantined = queue.withLock {
-            $0.replaceGroups(groups, storedAt: storedAt, loading: loading, at: now)
+        let (former, versions) = queue.withLock { ($0.groups, $0.versions) }
+        let replacement = GroupReplacement(
+            groups,
+            storedAt: storedAt,
+            former: former,
+            formerVersions: versions
+        )
+        // Keep the former groups alive, so that their rules are not freed under the lock.
+        let quarantined = withExtendedLifetime(former) {
+            queue.withLock { $0.replaceGroups(with: replacement, loading: loading, at: now) }
         }
+        matchRules()
         for key in quarantined { reportQuarantine(of: key) }
         metrics.record(counts)
+    }
+
+    private func matchRules() {
+        for key in queue.withLock({ $0.groupsToMatch }) { matchRules(of: key) }
+    }
+
+    /// Matches a group's rules with its states outside the lock, if the group waits for that.
+    ///
+    /// The matching is repeated if an evaluation ends meanwhile. No further evaluation of the group is taken from the
+    /// queue until the matching has succeeded.
+    func matchRules(of key: RuleGroupKey) {
+        while var matching = queue.withLock({ $0.matching(of: key) }) {
+            matching.adapt()
+            queue.withLock { [matching] in $0.finishMatching(matching) }
+        }
     }
 
     // MARK: Sharing with other processes
@@ -125,7 +154,22 @@ package final class Ruler: Sendable {
         }
         for tenant in queue.withLock({ $0.tenantsWithNewAlerts }) {
             let states = try await store.groupStates(of: tenant, logger: logger) { _ in true }
-            queue.withLock { $0.takeOverAlerts(of: tenant, from: states) }
+            takeOverAlerts(of: tenant, from: states)
+        }
+    }
+
+    /// Lets alerting rules that have moved to another group, or whose group was renamed, keep their alerts.
+    ///
+    /// - Parameter states: The states of all groups of the tenant, including removed groups.
+    private func takeOverAlerts(of tenant: TenantID, from states: [RuleGroupKey: GroupState]) {
+        let groups = queue.withLock { $0.groups }
+        let departed = states.sorted { $0.key < $1.key }.flatMap { key, state in
+            state.departures(from: groups[key])
+        }
+        let pool = RuleStatePool(departed)
+        for var matching in queue.withLock({ $0.takeOvers(of: tenant) }) {
+            matching.takeOver(pool)
+            queue.withLock { [matching] in $0.finishTakeOver(matching) }
         }
     }
 
@@ -182,6 +226,7 @@ package final class Ruler: Sendable {
             defer { for key in newer.keys { queue.entries[key]?.isUnsaved = true } }
             return queue.begin(partitions, with: states, at: now)
         }
+        matchRules()
         for group in quarantined {
             reportQuarantine(of: group.key)
             // Save the state so that other processes can also show why the group is quarantined.
@@ -239,9 +284,7 @@ package final class Ruler: Sendable {
         guard isStoreAway, wasAway else { return }
         // The stored states cannot be read, so new rules start without the alerts that they may have had in other
         // groups.
-        queue.withLock { queue in
-            for tenant in queue.tenantsWithNewAlerts { queue.takeOverAlerts(of: tenant, from: [:]) }
-        }
+        queue.withLock { $0.skipTakeOvers() }
     }
 
     /// Stores the group states that have changed after their last evaluation, and those that the evaluation failed to
@@ -351,11 +394,9 @@ package final class Ruler: Sendable {
         }
         guard !queue.withLock({ $0.isInForce(key) }) else { return }
         try await store.removeRuleState(of: key, under: group.partition.lease)
+        let departed = group.state.departures(from: nil)
         queue.withLock { queue in
-            sink.send(
-                queue.ends(of: group.state.departures(from: nil), key.tenant, at: group.removedAt),
-                of: key
-            )
+            sink.send(queue.ends(of: departed, key.tenant, at: group.removedAt), of: key)
         }
     }
 }
