@@ -40,12 +40,14 @@ enum RuleBody {
         let deadline = TenantThreads.threadTime + limit * 1_000_000_000
         var shortage: (any Error)?
         do throws(RuleFileError) {
-            return try RuleGroupDocument.posted(yaml) { size in
+            let posted = try RuleGroupDocument.posted(yaml) { size in
                 do { try memory.take(size, for: .requests) } catch { shortage = error }
                 return shortage == nil
             } hasToStop: {
                 Task.isCancelled || TenantThreads.threadTime >= deadline
             }
+            for document in posted.documents { try document.group.checkMatcherCounts() }
+            return posted
         } catch {
             if let shortage { throw shortage }
             try Task.checkCancellation()
