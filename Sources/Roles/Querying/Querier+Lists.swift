@@ -144,13 +144,6 @@ extension Querier {
         try await cardinality.countedLabels(of: tenants, matching: matchers, in: range).value
     }
 
-    /// Checks that no selector has more matchers than a read accepts.
-    ///
-    /// - Throws: ``QueryError``.
-    package static func checkMatcherCounts(of selectors: [[LabelMatcher]]) throws {
-        for matchers in selectors { try TenantRead.checkMatcherCount(of: matchers) }
-    }
-
     /// Counts what a deletion would remove, without removing anything.
     ///
     /// - Parameter selectors: A series counts once if any of them matches.

@@ -144,7 +144,9 @@ package struct DeletionAPI: Sendable {
                     + "and the longest has \(texts.map(\.utf8.count).max() ?? 0) bytes"
             )
         }
-        try Querier.checkMatcherCounts(of: selectors)
+        for matchers in selectors {
+            if let message = matchers.excessMessage { throw QueryError.limit(message) }
+        }
         var range = try parameters.range()
         try IgnoredRestriction.refuseWrongUnit(ofEnd: parameters.text("end"), now: parameters.now)
         // End the range at the current time, so that samples with later timestamps are not deleted.

@@ -30,6 +30,7 @@ extension QueryAPI {
                         "either a single message with all samples, or one message of chunks per series",
                     400:
                         "the request cannot be read, or accepts neither samples nor chunks as its response type",
+                    413: "the request is too large",
                 ],
                 failure: { error, _ in .text(failure: error) },
                 handler: remoteRead

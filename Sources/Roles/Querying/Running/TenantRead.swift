@@ -51,20 +51,6 @@ final class TenantRead: Sendable {
 
     // MARK: Reading
 
-    /// The most matchers of one selector; it bounds the work for each series while an ingester holds a lock.
-    private static let maximumMatcherCount = 1000
-
-    /// - Throws: ``QueryError/limit(_:)`` if a selector has too many matchers.
-    static func checkMatcherCount(of matchers: [LabelMatcher]) throws(QueryError) {
-        guard matchers.count > maximumMatcherCount else { return }
-        let hasName = matchers.contains { $0.name == Labels.metricName && $0.operation == .equal }
-        let note = hasName ? " including the metric name" : ""
-        throw .limit(
-            "a selector has \(matchers.count) matchers\(note), and may have \(maximumMatcherCount); "
-                + "combine them into a regular expression"
-        )
-    }
-
     /// Returns one selection for each tenant that the matchers select, limited to the series that the request may read.
     func selections(
         _ matchers: [LabelMatcher],
@@ -114,7 +100,7 @@ final class TenantRead: Sendable {
         in range: TimeRange,
         _ fetcher: Fetcher
     ) throws(QueryError) -> [TenantSelection] {
-        try Self.checkMatcherCount(of: matchers)
+        if let message = matchers.excessMessage { throw .limit(message) }
         let (names, own) = tenants.pruned(matchers)
         // The matchers are interrupted when the request is cancelled or times out, and then give wrong answers. That is
         // safe, because `ReadGate` discards the result of such a request.

@@ -30,8 +30,8 @@ package struct Rule: Sendable {
     package let expression: String
     /// Whether the expression selects any series.
     let hasSelectors: Bool
-    /// The number of matchers in the expression's largest selector, including the metric name.
-    let matcherCount: Int
+    /// The error message if a selector of the expression has more matchers than a read accepts.
+    let excessMessage: String?
     /// The metrics that the expression selects by name.
     let selectedMetrics: Set<ByteString>
     /// How long an alert is pending before it fires (`for`), in milliseconds.
@@ -60,7 +60,7 @@ package struct Rule: Sendable {
         // Only the names are kept, because the compiled regular expressions of all rules together may be very large.
         let selectors = Self.selectors(of: parsed ?? Self.parse(expression))
         hasSelectors = !selectors.isEmpty
-        matcherCount = selectors.map(\.count).max() ?? 0
+        excessMessage = selectors.lazy.compactMap(\.excessMessage).first
         selectedMetrics = Set(selectors.compactMap(\.metric))
         self.pendingTime = pendingTime
         self.keepFiringTime = keepFiringTime
