@@ -106,6 +106,25 @@ package final class RunningProgram {
         return ticks / Double(sysconf(Int32(_SC_CLK_TCK)))
     }
 
+    /// Waits for a condition that takes the program much CPU time, however small its share of the machine is.
+    ///
+    /// - Throws: If the program has computed for `cpuSeconds` in all, or for less than a second within a minute.
+    package func waitWhileComputing(
+        atMost cpuSeconds: Double,
+        for what: @autoclosure () -> String,
+        _ condition: () throws -> Bool
+    ) throws {
+        while try !condition() {
+            let used = try processorTime()
+            guard used < cpuSeconds else {
+                throw TestSupportError("no \(what()) after \(used) s of CPU time")
+            }
+            try eventually(within: 60, "progress after \(used) s of CPU time, and no \(what())") {
+                try condition() || processorTime() >= used + 1
+            }
+        }
+    }
+
     /// See `proc_pid_clear_refs(5)`.
     package func resetPeakSize() throws {
         try "5".write(toFile: "/proc/\(processID)/clear_refs", atomically: false, encoding: .utf8)

@@ -26,7 +26,7 @@ extension IntegrationTests.DemoTests {
             ],
             log: folder.file("log")
         )
-        try eventually(within: 120, "greeting: \(folder.tail(of: "log"))") {
+        try demo.waitWhileComputing(atMost: 120, for: "greeting: \(folder.tail(of: "log"))") {
             folder.tail(of: "log").contains("Open http://127.0.0.1:\(port) in a browser")
         }
         let (ready, client) = (Moment.now, QueryClient(port: port))
