@@ -29,7 +29,7 @@ final class RemoteReadAnswer: Sendable {
     private let checkSize: @Sendable (Int) throws -> Void
     private let state: Mutex<State>
 
-    /// The pending series are compressed as one part as soon as they reach this size in bytes.
+    /// The pending series are compressed as soon as they reach this size in bytes.
     private static let partSize = 256 << 10
     /// The maximum number of bytes that are compressed at once, so that a read can stop within a long series.
     private static let maximumPartSize = 4 << 20

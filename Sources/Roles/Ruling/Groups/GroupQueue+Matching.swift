@@ -29,6 +29,11 @@ extension GroupQueue {
         Set(entries.filter(\.value.awaitsAlerts).map(\.key.tenant)).sorted()
     }
 
+    /// Whether a group of the tenant waits for ``finishTakeOver(_:)``.
+    func awaitsAlerts(of tenant: TenantID) -> Bool {
+        entries.contains { $0.key.tenant == tenant && $0.value.awaitsAlerts }
+    }
+
     /// The groups of a tenant whose new alerting rules wait for the alerts that they had in other groups.
     func takeOvers(of tenant: TenantID) -> [RuleMatching] {
         entries.filter { $0.key.tenant == tenant && $0.value.awaitsAlerts }

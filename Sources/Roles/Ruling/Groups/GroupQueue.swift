@@ -36,7 +36,7 @@ package struct GroupQueue: Sendable {
     /// The tenants whose stored groups are still being parsed, so that ``groups`` may lack some of them.
     private var loading: Set<TenantID> = []
     /// The stored states whose groups are not known yet, because their tenant's groups are still being loaded.
-    private var unmatched: [RuleGroupKey: GroupState] = [:]
+    private var ungrouped: [RuleGroupKey: GroupState] = [:]
     /// The groups that are being evaluated or stored, possibly including removed groups.
     var running: Set<RuleGroupKey> = []
     private var probation = Probation()
@@ -65,8 +65,8 @@ package struct GroupQueue: Sendable {
     /// - Parameters:
     ///   - replacement: The new groups, compared with the current ``groups`` and ``versions``.
     ///   - loading: The tenants whose groups are still being parsed. If a stored state of such a tenant matches no
-    ///     group yet, the state is kept in `unmatched` for a later call.
-    /// - Returns: The groups that this call has resumed from a state in `unmatched`, if that state is quarantined.
+    ///     group yet, the state is kept in `ungrouped` for a later call.
+    /// - Returns: The groups that this call has resumed from a state in `ungrouped`, if that state is quarantined.
     @discardableResult
     mutating func replaceGroups(
         with replacement: GroupReplacement,
@@ -94,13 +94,13 @@ package struct GroupQueue: Sendable {
                     entry.awaitsAlerts = entry.hasNewAlertingRules
                 }
                 entries[key] = entry
-            } else if unmatched[key] == nil, let partition = partitions[key.partition] {
+            } else if ungrouped[key] == nil, let partition = partitions[key.partition] {
                 var state = removed.removeValue(forKey: key)?.state
                 state?.forgetStanding(latestSlot: schedule(key, group).latest(at: now))
                 add(key, group, state, partition, at: now)
             }
         }
-        let states = exchange(&unmatched, with: [:])
+        let states = exchange(&ungrouped, with: [:])
         for (key, state) in states { resume(key, from: state, at: now) }
         let quarantined = states.keys.filter { entries[$0]?.state.isQuarantined == true }
         for key in quarantined { entries[key]?.isUnsaved = true }
@@ -127,7 +127,7 @@ package struct GroupQueue: Sendable {
         partitions = partitions.filter { current.contains($0.value) }
         entries = entries.filter { partitions[$0.value.partition.number] == $0.value.partition }
         removed = removed.filter { partitions[$0.value.partition.number] == $0.value.partition }
-        unmatched = unmatched.filter { partitions[$0.key.partition] != nil }
+        ungrouped = ungrouped.filter { partitions[$0.key.partition] != nil }
         return current.subtracting(partitions.values)
     }
 
@@ -161,7 +161,7 @@ package struct GroupQueue: Sendable {
             add(key, group, state, partition, at: now)
             entries[key]?.takeOver(at: now, settings)
         } else if loading.contains(key.tenant) {
-            unmatched[key] = state
+            ungrouped[key] = state
         } else {
             remove(key, state, partition, settings.evaluationInterval, at: now)
         }

@@ -2,7 +2,7 @@ internal import MetricsModel
 
 /// Rule states that wait to be matched with rules; each state can be taken once.
 ///
-/// The states are indexed, because a group may have tens of thousands of rules. Taking a state changes neither the states
+/// The states are indexed, because a group may have tens of thousands of rules. Taking a state copies neither the states
 /// nor the indexes, so each group can take from its own copy of a large pool at a cost that depends only on its rules.
 package struct RuleStatePool {
     private struct Definition: Hashable {

@@ -21,7 +21,9 @@ struct ScheduledGroup: Sendable {
     var unfinishedCount: Int?
     /// Whether the cluster did not answer in the last evaluation.
     var isPostponed = false
-    /// Whether the rule states belong to the rules of `group`; until then, no evaluation begins and no alert is resent.
+    /// Whether the rule states belong to the rules of `group`.
+    ///
+    /// While it is false, no evaluation begins and no alert is resent.
     var isMatched = false
     /// The number of rules whose last evaluation failed, as of ``summarizeRules()``.
     var failingCount = 0

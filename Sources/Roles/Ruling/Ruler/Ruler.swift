@@ -154,9 +154,15 @@ package final class Ruler: Sendable {
         }
         for tenant in queue.withLock({ $0.tenantsWithNewAlerts }) {
             let states = try await store.groupStates(of: tenant, logger: logger) { _ in true }
-            takeOverAlerts(of: tenant, from: states)
+            // Repeat at once if a receipt or an evaluation has changed a group meanwhile, because the states of removed
+            // groups may be deleted before the next call.
+            for _ in 0..<Self.takeOverTries where queue.withLock({ $0.awaitsAlerts(of: tenant) }) {
+                takeOverAlerts(of: tenant, from: states)
+            }
         }
     }
+
+    private static let takeOverTries = 5
 
     /// Lets alerting rules that have moved to another group, or whose group was renamed, keep their alerts.
     ///
