@@ -1,5 +1,6 @@
 import Assembly
 import ClusterMembership
+import HashRing
 import Ingestion
 import MetricsModel
 import Testing
