@@ -182,7 +182,9 @@ package final class LogGapWatch: CallAdmission {
             let effects = change { $0.update(members, byZone: byZone, unstoredAge: age, at: now) }
             for effect in effects {
                 switch effect {
-                case .flush(let age): await participant.flush(olderThan: age)
+                case .flushEverything:
+                    let needed = state.withLock { $0.repair.ageToFlush(for: members) }
+                    await participant.flush(olderThan: needed ?? 0)
                 case .recordLoss(let lost): await record(lost, now, wallClock)
                 }
             }

@@ -13,8 +13,8 @@
 public struct GapRepair: Sendable {
     /// An action to take after a read of the ring.
     public enum Effect: Sendable, Equatable {
-        /// Flush the tenants that have unflushed samples which arrived at least this many milliseconds ago.
-        case flush(olderThan: Int64)
+        /// Flush the samples that are in memory; those younger than ``GapRepair/ageToFlush(for:)`` may stay there.
+        case flushEverything
         /// Record that samples are lost, and then call ``GapRepair/noteLossRecorded(_:decidedAt:at:)``.
         case recordLoss(LogGap)
     }
@@ -84,11 +84,14 @@ public struct GapRepair: Sendable {
         return LogGap(startAge: now - times.lowerBound, endAge: now - times.upperBound)
     }
 
-    /// A lower bound on the age of the newest write of a tenant that the member's log has lost; nil if the log is
-    /// complete, or if the tenant's lost writes are in blocks.
-    public func lastMissingAge(of tenant: String, at now: Int64) -> Int64? {
-        guard !isLogComplete, waitingTenants?.contains(tenant) ?? true else { return nil }
-        return (gap(at: now)?.endAge ?? 0) - writeMargin
+    /// A lower bound on the age of the newest write that the member's log has lost; nil if the log is complete.
+    public func lastMissingAge(at now: Int64) -> Int64? {
+        isLogComplete ? nil : (gap(at: now)?.endAge ?? 0) - writeMargin
+    }
+
+    /// The ``lastMissingAge(at:)`` for a query of one tenant; nil if the tenant's lost writes are in blocks.
+    package func lastMissingAge(of tenant: String, at now: Int64) -> Int64? {
+        waitingTenants?.contains(tenant) == false ? nil : lastMissingAge(at: now)
     }
 
     /// The value to publish as ``RingMember/unstoredAge`` in the member's row.
@@ -152,11 +155,8 @@ public struct GapRepair: Sendable {
         at now: Int64
     ) -> [Effect] {
         var effects: [Effect] = []
-        if let end = members.compactMap(\.gap?.endAge).min() {
-            // Flush as soon as a gap is seen, which stores nearly all copies of the missing samples. Flush again once
-            // `writeMargin` has passed since the gap's end, to store the writes that were still in flight.
-            let needed = end > writeMargin ? end - writeMargin : end
-            if unstoredAge ?? .max >= needed { effects.append(.flush(olderThan: needed)) }
+        if let age = ageToFlush(for: members), unstoredAge ?? .max >= age {
+            effects.append(.flushEverything)
         }
         guard var gap = gap(at: now),
             let own = members.first(where: { $0.instance == instance && $0.logID == logID }),
@@ -181,6 +181,13 @@ public struct GapRepair: Sendable {
         let waiting = unstored.intersection(waitingTenants ?? unstored)
         if waiting.isEmpty { state = .complete } else { waitingTenants = waiting }
         return effects
+    }
+
+    /// The age from which samples have to be flushed to close the members' gaps; nil if no member has a gap.
+    package func ageToFlush(for members: [RingMember]) -> Int64? {
+        // Flush as soon as a gap is seen, which stores nearly all copies of the missing samples. Flush again once
+        // `writeMargin` has passed since the gap's end, to store the writes that were still in flight.
+        members.compactMap(\.gap?.endAge).min().map { $0 > writeMargin ? $0 - writeMargin : $0 }
     }
 
     /// Notes that the caller has carried out ``Effect/recordLoss(_:)``.

@@ -135,7 +135,8 @@ import Testing
         var repair = Self.repair(isLogComplete: true)
         let other = Self.member("a", gap: LogGap(startAge: 700_000, endAge: gapEndAge))
         let effects = repair.update([other], byZone: false, unstoredAge: unstoredAge, at: 0)
-        #expect(effects == (flushes ? [.flush(olderThan: 3000)] : []))
+        #expect(effects == (flushes ? [.flushEverything] : []))
+        #expect(repair.ageToFlush(for: [other]) == gapEndAge % Self.margin)
     }
 
     @Test func `the gap is closed only when all others have stored what came before`() {
