@@ -49,9 +49,10 @@ public struct DeadMembers: Sendable {
         }
     }
 
-    /// The dead members that stay on the ring only because the flushes of some tenants fail, each with these tenants.
+    /// Finds the dead members that stay on the ring only because the flushes of some tenants fail.
     ///
-    /// The samples of all other tenants are in blocks, so their queries need no answer from these members.
+    /// The result maps each such member's instance name to the names of those tenants. Queries of all other tenants
+    /// need no answer from the member, because the samples that it held for them are in blocks.
     ///
     /// - Parameter members: The members that were passed to the last ``update(_:at:)``.
     package func keptForTenants(among members: [RingMember], at now: Int64) -> [String: Set<String>]

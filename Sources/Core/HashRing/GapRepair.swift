@@ -183,7 +183,7 @@ public struct GapRepair: Sendable {
         return effects
     }
 
-    /// The age from which samples have to be flushed to close the members' gaps; nil if no member has a gap.
+    /// Returns the minimum age of the samples that must be flushed to close the members' gaps; nil if there is no gap.
     package func ageToFlush(for members: [RingMember]) -> Int64? {
         // Flush as soon as a gap is seen, which stores nearly all copies of the missing samples. Flush again once
         // `writeMargin` has passed since the gap's end, to store the writes that were still in flight.

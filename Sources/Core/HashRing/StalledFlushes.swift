@@ -1,7 +1,8 @@
 /// The tenants whose flushes fail on a member, and how far that member has flushed all other tenants.
 ///
-/// One such tenant keeps ``RingMember/unstoredAge`` growing. This record lets the other tenants' queries recover from a
-/// lost log or a dead member without waiting for that tenant.
+/// ``RingMember/unstoredAge`` keeps growing while the flushes of even one tenant fail. After a member has died or lost
+/// its log, this record lets the other tenants' queries stop counting that member as missing before those flushes
+/// succeed.
 package struct StalledFlushes: Sendable, Equatable {
     /// The names of the tenants, sorted; there are between 1 and ``maximumTenants``.
     package var tenants: [String]
@@ -20,8 +21,9 @@ package struct StalledFlushes: Sendable, Equatable {
 }
 
 extension [RingMember] {
-    /// The tenants of which these members may hold unflushed samples that arrived at least `age` milliseconds ago; nil
-    /// if the samples may belong to any tenant.
+    /// Returns the tenants that may have unflushed samples on these members; nil if any tenant may have some.
+    ///
+    /// Only samples that arrived at least `age` milliseconds ago count.
     func tenantsWithUnstoredSamples(olderThan age: Int64) -> Set<String>? {
         var tenants: Set<String> = []
         for member in self where member.unstoredAge ?? .max >= age {

@@ -40,7 +40,7 @@ import Testing
         #expect(try RuleBody.parse(accepted, RequestMemory()).documents.count == 1)
         let refused = template.replacing("SELECTOR", with: Self.longSelector(matcherCount: 1001))
         let error = #expect(throws: APIError.self) { try RuleBody.parse(refused, RequestMemory()) }
-        let reason = "a selector has 1001 matchers including the metric name, and may have 1000"
+        let reason = "a selector has 1001 matchers including the metric name, but the limit is 1000"
         #expect(error?.message.contains(reason) == true)
     }
 

@@ -165,7 +165,9 @@ public struct LabelMatcher: Sendable, Hashable {
 }
 
 extension [LabelMatcher] {
-    /// The most matchers of one selector; it bounds the work for each series while an ingester holds a lock.
+    /// The maximum number of matchers in one selector.
+    ///
+    /// The limit bounds the work that an ingester does for each series while it holds a lock.
     private static var maximumCount: Int { 1000 }
 
     /// The error message for a selector that has more matchers than a read accepts; nil for any other selector.
@@ -173,10 +175,10 @@ extension [LabelMatcher] {
         guard count > Self.maximumCount else { return nil }
         let hasName = contains { $0.name == Labels.metricName && $0.operation == .equal }
         return "a selector has \(count) matchers\(hasName ? " including the metric name" : ""), "
-            + "and may have \(Self.maximumCount); combine them into a regular expression"
+            + "but the limit is \(Self.maximumCount); combine matchers into a regular expression"
     }
 
-    /// The most matchers of a selector whose cheap matchers run without interruption.
+    /// If a selector has more matchers than this, all of them are made interruptible, even the cheap ones.
     ///
     /// Eight simple patterns take about a tenth of a second for 100,000 values.
     private static var maximumUninterruptedCount: Int { 8 }

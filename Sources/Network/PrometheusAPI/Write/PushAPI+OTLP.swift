@@ -41,7 +41,7 @@ extension PushAPI {
             "Stores OpenTelemetry metrics sent as protobuf or JSON.",
             answers: [
                 200:
-                    "everything is stored, except what `partial_success` counts; nothing is stored if another HA replica is elected",
+                    "everything is stored except what `partial_success` counts, or the request is dropped because another HA replica is elected",
                 400: "the body cannot be read, or its HA labels are refused; nothing is stored",
                 403: "the tenant may not write",
                 413: "the request is too large",

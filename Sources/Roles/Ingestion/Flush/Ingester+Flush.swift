@@ -24,8 +24,8 @@ extension Ingester {
 
     /// Flushes the tenants that may have unflushed samples which arrived at least `age` milliseconds ago.
     ///
-    /// The call may be repeated while a tenant's flushes fail. It cuts that tenant again only if the tenant may have
-    /// uncut samples of that age. Otherwise it only retries the pending cuts.
+    /// The call may be repeated while a tenant's flushes fail. If a tenant has pending cuts, the call makes a new cut
+    /// only if samples that are at least `age` old may not belong to a cut yet. Otherwise it retries the pending cuts.
     package func flush(olderThan age: Int64) async -> FlushReport {
         guard life.takesReads else { return FlushReport() }
         let now = now()

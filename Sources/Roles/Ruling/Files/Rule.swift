@@ -113,9 +113,10 @@ package struct RuleGroup: Sendable {
         self.rules = rules
     }
 
-    /// Whether one group is an unmodified copy of the other, in a time that does not depend on the number of rules.
+    /// Whether one group is an unmodified copy of the other.
     ///
-    /// Groups that were parsed separately are not copies, even from the same text, unless they have no rules.
+    /// The check's cost does not depend on the number of rules. Groups that were parsed separately are not copies, even
+    /// from the same text, unless they have no rules.
     func isCopy(of other: RuleGroup) -> Bool {
         rules.isCopy(of: other.rules) && objectiveRules === other.objectiveRules
             && interval == other.interval && queryOffset == other.queryOffset

@@ -1,5 +1,5 @@
 extension Array {
-    /// Whether one array is an unmodified copy of the other, in constant time.
+    /// Checks in constant time whether one array is an unmodified copy of the other.
     ///
     /// Copies share their storage until one of them is modified. Equal arrays that were built separately are not copies,
     /// unless they are empty.

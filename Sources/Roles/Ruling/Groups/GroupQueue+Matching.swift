@@ -1,7 +1,8 @@
 internal import ClusterInterface
 internal import MetricsModel
 
-/// Hands out the matching of rules with states, and accepts its results; see ``RuleMatching``.
+/// Gives the ruler copies of rule states to match with rules outside the queue's lock, and accepts the results; see
+/// ``RuleMatching``.
 extension GroupQueue {
     /// The groups that wait for ``finishMatching(_:)``.
     var groupsToMatch: [RuleGroupKey] { entries.compactMap { $1.isMatched ? nil : $0 } }

@@ -214,7 +214,9 @@ package struct GroupQueue: Sendable {
         )
     }
 
-    /// The groups of a tenant that this worker evaluates; the states of ``groupsToMatch`` are not adapted yet.
+    /// The groups of a tenant that this worker evaluates.
+    ///
+    /// If a group is in ``groupsToMatch``, its rule states have not been matched with its current rules yet.
     package func evaluatedGroups(of tenant: TenantID) -> [RuleGroupKey: EvaluatedGroup] {
         entries.filter { $0.key.tenant == tenant }.reduce(into: [:]) { groups, element in
             groups[element.key] = EvaluatedGroup(

@@ -14,7 +14,10 @@ struct GroupReplacement: Sendable {
     let groups: [RuleGroupKey: RuleGroup]
     /// The version of each of the ``groups``.
     private(set) var versions: [RuleGroupKey: GroupVersion] = [:]
-    /// The groups that are added, removed, or not copies of those in force, with the changes to their recordings.
+    /// For each group that was added, removed or possibly changed, the metrics that it begins and ceases to record.
+    ///
+    /// A group counts as unchanged only if it is a copy of the group in force and has the same `storedAt`; see
+    /// ``RuleGroup/isCopy(of:)``.
     private(set) var changes: [RuleGroupKey: Recordings] = [:]
 
     /// - Parameters:

@@ -67,7 +67,9 @@ struct ScheduledGroup: Sendable {
         awaitsAlerts = hasNewAlertingRules
     }
 
-    /// Updates the figures that spare the queue from reading the rule states of unchanged groups.
+    /// Recomputes ``failingCount`` and ``hasNewAlertingRules`` from the rule states.
+    ///
+    /// The queue reads these two values, so that it need not go through the rule states of unchanged groups.
     mutating func summarizeRules() {
         failingCount = state.rules.count { $0.health == .failed }
         hasNewAlertingRules = state.rules.contains(where: \.mayHaveEarlierAlerts)

@@ -192,9 +192,9 @@ import Testing
             return "up%7B" + matchers.joined(separator: ",") + "%7D"
         }
         try await expect(path + selector(1000), 200, "job") { _ in }
-        let named = "1001 matchers including the metric name, and may have 1000"
+        let named = "1001 matchers including the metric name, but the limit is 1000"
         try await expect(path + selector(1001), 422, named) { _ in }
         let nameless = String(selector(1002).dropFirst("up".count))
-        try await expect(path + nameless, 422, "1001 matchers, and may have 1000") { _ in }
+        try await expect(path + nameless, 422, "1001 matchers, but the limit is 1000") { _ in }
     }
 }
