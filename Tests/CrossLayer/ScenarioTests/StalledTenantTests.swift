@@ -9,13 +9,14 @@ import Testing
 
 /// The database refuses the blocks of one tenant, and then ingesters fail.
 @Suite struct StalledTenantTests {
+    /// The defaults of a real cluster, so that no flush of a window helps.
+    private static let real: @Sendable (inout RoleSettings) -> Void = {
+        ($0.ingestion, $0.membership) = (IngestionSettings(), MembershipSettings())
+    }
+
     /// Plays a story in which no ingester can flush the second tenant, and checks that this tenant recovers afterwards.
-    ///
-    /// The settings are the defaults of a real cluster, so that no flush of a window helps.
     private func play(_ story: (Scenario, _ stalled: Client) throws -> Void) throws {
-        try Scenario.play(settings: {
-            ($0.ingestion, $0.membership) = (IngestionSettings(), MembershipSettings())
-        }) { scenario in
+        try Scenario.play(settings: Self.real) { scenario in
             let stalled = scenario.cluster.clients[1]
             for ingester in scenario.ingesters {
                 scenario.cluster.refusedTenants[ingester.name] = stalled.tenant
