@@ -56,11 +56,16 @@ package final class CrashGuard: Sendable {
 
     /// Runs work, unless it is suspended.
     ///
-    /// - Parameter name: Identifies the work, even across restarts; it must not contain tabs or line breaks.
+    /// - Parameters:
+    ///   - name: Identifies the work, even across restarts; it must not contain tabs or line breaks.
+    ///   - evenIfSuspended: Whether to run suspended work too. A further crash still lengthens the wait.
     /// - Throws: ``Quarantined``, or the error of the work.
-    package func run<Value>(_ name: String, _ work: () async throws -> Value) async throws -> Value
-    {
-        try begin(name)
+    package func run<Value>(
+        _ name: String,
+        evenIfSuspended: Bool = false,
+        _ work: () async throws -> Value
+    ) async throws -> Value {
+        try begin(name, evenIfSuspended: evenIfSuspended)
         var hasSucceeded = false
         defer { end(name, hasSucceeded: hasSucceeded) }
         let value = try await work()
@@ -68,11 +73,11 @@ package final class CrashGuard: Sendable {
         return value
     }
 
-    private func begin(_ name: String) throws(Quarantined) {
+    private func begin(_ name: String, evenIfSuspended: Bool) throws(Quarantined) {
         let now = now()
         try entries.withLock { entries throws(Quarantined) in
             // Ignore a wait beyond the maximum, which can only result from a clock that was set back.
-            if let entry = entries[bytesOf: name], now < entry.notBefore,
+            if !evenIfSuspended, let entry = entries[bytesOf: name], now < entry.notBefore,
                 entry.notBefore <= now + Self.wait.longest
             {
                 throw Quarantined(

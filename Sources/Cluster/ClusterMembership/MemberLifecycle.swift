@@ -52,8 +52,9 @@ package final class MemberLifecycle: Sendable {
     private let signals: AsyncStream<Signal>
     private let feed: AsyncStream<Signal>.Continuation
 
-    /// The wait between two attempts to flush everything.
+    /// The shortest and the longest wait between two attempts to flush everything.
     private static let flushPause = Duration.seconds(1)
+    private static let longestFlushPause = Duration.seconds(30)
     /// A leaving ingester waits at most this many times ``flushPause`` for the gap in its log to close.
     private static let gapPauses = 60
 
@@ -248,8 +249,14 @@ package final class MemberLifecycle: Sendable {
     ///
     /// If the task is cancelled first, the remaining samples stay in the log.
     private func flushEverything(isLeaving: Bool) async {
+        // An ingester that is not leaving may accept writes, so each attempt stores a small block for every tenant.
+        let longest = isLeaving ? Self.flushPause : Self.longestFlushPause
+        let backoff = Backoff(first: Self.flushPause, longest: longest)
+        var failures = 0
         while !(await participant.flushAll()) {
-            guard (try? await clock.sleep(Self.flushPause)) != nil else { return }
+            failures += 1
+            let pause = backoff.wait(afterFailures: failures)
+            guard (try? await clock.sleep(pause)) != nil else { return }
         }
         for _ in 0..<Self.gapPauses where isLeaving && gaps.gap != nil {
             guard (try? await clock.sleep(Self.flushPause)) != nil else { return }

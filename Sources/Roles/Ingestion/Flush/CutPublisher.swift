@@ -69,7 +69,12 @@ final class CutPublisher: Sendable {
         let windows = due.suffix(Self.windowsPerTurn)
         try await traced(.job("flush", of: tenant.tenant.name, isRare: true)) { span in
             let before = report
-            try await settings.crashGuard.run("flush of tenant \(tenant.tenant)") {
+            // An ingester that has missed deletions answers no tenant's queries until it has flushed all tenants. A
+            // pause of this flush would therefore keep the ingester out of service, just as a crash would.
+            try await settings.crashGuard.run(
+                "flush of tenant \(tenant.tenant)",
+                evenIfSuspended: deletionsSeen.withLock { $0 != nil }
+            ) {
                 try await publish(cut, windows: windows, of: tenant, part, report: &report)
             }
             span?.set("engram.blocks", report.blocks - before.blocks)

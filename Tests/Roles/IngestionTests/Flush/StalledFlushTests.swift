@@ -38,6 +38,20 @@ import Testing
         #expect(ingester.unstoredAge == 4000 && ingester.stalledFlushes == nil)
     }
 
+    @Test func `a flush that is set aside runs if the ingester has missed deletions`() async throws
+    {
+        let deaths = "flush of tenant anonymous\t1\trunning\t0\n"
+        let ingester = Fixture {
+            $0.ingestion.crashGuard = CrashGuard(text: deaths, now: { 0 }, save: { _ in })
+        }.ingester
+        let batch = WriteBatch(.anonymous, Fixture.labels(0), [(Fixture.start, 1)])
+        _ = try await ingester.write(batch)
+        #expect(await ingester.flushAll().failures.map(\.tenant) == [.anonymous])
+        ingester.setDeletionsSeen(0)
+        let report = await ingester.flushAll()
+        #expect(report.samples == 1 && report.failures.isEmpty)
+    }
+
     @Test(arguments: [0, 1])
     func `tenants beyond the limit count among the others`(excess: Int) async throws {
         let tenants = try (0..<StalledFlushes.maximumTenants + excess).map {
