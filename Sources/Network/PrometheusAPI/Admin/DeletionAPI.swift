@@ -17,7 +17,8 @@ package struct DeletionAPI: Sendable {
     /// If it throws, nothing is deleted.
     package var willDeleteTenant: @Sendable (TenantID) async throws -> Void = { _ in }
 
-    private let querier: Querier
+    private let query: QueryAPI
+    private var querier: Querier { query.querier }
     private let store: any DeletionStore
     private let backlog: DeletionBacklog
     /// Returns the current time in milliseconds since the Unix epoch.
@@ -30,17 +31,19 @@ package struct DeletionAPI: Sendable {
 
     /// - Parameter query: The query API, whose querier counts what a deletion request would delete.
     package init(_ query: QueryAPI, store: any DeletionStore) {
-        querier = query.querier
+        self.query = query
         now = query.now
         self.store = store
-        backlog = DeletionBacklog(store, querier)
+        backlog = DeletionBacklog(store, query.querier)
     }
 
     var routes: [Route] {
         [
-            route(
+            Route(
                 [.post, .put],
                 QueryAPI.paths("admin/tsdb/delete_series"),
+                for: .tenant,
+                scope: .admin,
                 "Deletes the samples of series in a time range, which ends at the current time at the latest.",
                 parameters: [
                     .init(
@@ -60,7 +63,7 @@ package struct DeletionAPI: Sendable {
                         "the result of a `dry_run`; `data` has `series`, `samples`, `firstTime` and `lastTime`",
                     429: Self.backlogIsFull,
                 ],
-                delete
+                handler: delete
             ),
             route(
                 [.get],
@@ -120,9 +123,11 @@ package struct DeletionAPI: Sendable {
     }
 
     @Sendable private func delete(
-        _ tenant: TenantID,
-        _ parameters: QueryParameterReader
+        _ request: Request,
+        _ context: APIContext
     ) async throws -> Response {
+        let tenant = try context.tenant
+        let parameters = try await QueryParameterReader(request, context, now: now())
         try IgnoredRestriction.refuse(
             in: parameters,
             of: tenant,
@@ -145,7 +150,7 @@ package struct DeletionAPI: Sendable {
             )
         }
         for matchers in selectors {
-            if let message = matchers.excessMessage { throw QueryError.limit(message) }
+            if let message = matchers.excessMessage { throw APIError(.badData, message) }
         }
         var range = try parameters.range()
         try IgnoredRestriction.refuseWrongUnit(ofEnd: parameters.text("end"), now: parameters.now)
@@ -157,12 +162,14 @@ package struct DeletionAPI: Sendable {
         // If the parameter is repeated, one value that asks for a dry run is enough.
         let isAsked = parameters.all("dry_run").contains { $0 == "1" || $0 == "true" }
         if try parameters.flag("dry_run") || isAsked {
-            return .json(
-                preview(
-                    try await querier.preview(of: tenant, matching: selectors, in: range),
-                    warnings: await querier.lossWarnings(for: TenantSet(tenant), in: [range])
+            return try await query.whilePresent(request, context) { [range] in
+                .json(
+                    preview(
+                        try await querier.preview(of: tenant, matching: selectors, in: range),
+                        warnings: await querier.lossWarnings(for: TenantSet(tenant), in: [range])
+                    )
                 )
-            )
+            }
         }
         let deletion = try await order(texts, of: tenant, in: range)
         var response = Response(status: .noContent)

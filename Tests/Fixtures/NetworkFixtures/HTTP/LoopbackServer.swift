@@ -30,11 +30,13 @@ struct LoopbackServer {
     ///
     /// - Parameters:
     ///   - isStopping: Whether the server tells its clients to go away.
+    ///   - deletions: The store of deletion requests; without it, the server has no routes for deletions.
     ///   - protect: Adds TLS to an accepted connection.
     static func run(
         authentication: Authentication = .none(.anonymous),
         isStopping: Bool = false,
         ledger: MemoryLedger = MemoryLedger(),
+        deletions: (any DeletionStore)? = nil,
         protect: (@Sendable (any Channel) throws -> Void)? = nil,
         _ body: (inout LoopbackServer) async throws -> Void
     ) async throws {
@@ -45,6 +47,7 @@ struct LoopbackServer {
             authentication: authentication,
             isStopping: { isStopping },
             ledger: ledger,
+            deletions: deletions,
             protect: protect,
             onListening: { portSource.yield($0) }
         )
@@ -114,6 +117,7 @@ struct LoopbackServer {
         authentication: Authentication,
         isStopping: @escaping @Sendable () -> Bool,
         ledger: MemoryLedger,
+        deletions: (any DeletionStore)?,
         protect: (@Sendable (any Channel) throws -> Void)?,
         onListening: @escaping @Sendable (Int) -> Void
     ) -> HTTPServer {
@@ -143,6 +147,7 @@ struct LoopbackServer {
             version: "1",
             now: { 1_700_000_000_000 }
         )
+        if let deletions { parts.deletions = parts.query.map { DeletionAPI($0, store: deletions) } }
         return HTTPServer(
             parts: parts,
             authentication: authentication,

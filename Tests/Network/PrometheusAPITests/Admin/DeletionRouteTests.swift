@@ -189,7 +189,7 @@ enum TemporaryStore {
             }
             let preview = try await client.post(Self.path, form(1001) + "&dry_run=1", tenant: "a")
             let refusal = try await client.post(Self.path, form(1001), tenant: "a")
-            #expect(refusal.status == 422 && refusal.body.contains("1001 matchers"))
+            #expect(refusal.status == 400 && refusal.body.contains("1001 matchers"))
             #expect(refusal.status == preview.status && refusal.body == preview.body)
             let list = try await client.get("/api/v1/admin/tsdb/deletions", tenant: "a")
             #expect(list.body.contains(#""data":[]"#))

@@ -1,3 +1,5 @@
+import EmbeddedStorage
+import StorageSchema
 import TestSupport
 import Testing
 
@@ -27,6 +29,19 @@ import Testing
             }
             #expect(first == .asked)
             #expect(await server.nextEvent() == .cancelled)
+        }
+    }
+
+    @Test func `a client that goes away ends its dry run of a deletion`() async throws {
+        let path = "/api/v1/admin/tsdb/delete_series?match%5B%5D=slow&dry_run=1"
+        try await TemporaryStore.with { store in
+            try await LoopbackServer.run(deletions: store) { server in
+                try await server.connect { connection in
+                    try await connection.send("POST \(path) HTTP/1.1\r\nHost: x\r\n\r\n")
+                    #expect(await server.nextEvent() == .asked)
+                }
+                #expect(await server.nextEvent() == .cancelled)
+            }
         }
     }
 
