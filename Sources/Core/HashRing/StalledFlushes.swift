@@ -21,6 +21,14 @@ package struct StalledFlushes: Sendable, Equatable {
 }
 
 extension [RingMember] {
+    /// A sentence for operators that names the tenants whose flushes fail on these members; nil if there are none.
+    package var stalledTenantsNote: String? {
+        let tenants = Set(flatMap { $0.stalled?.tenants ?? [] }).sorted()
+        guard !tenants.isEmpty else { return nil }
+        return "Flushes fail for \(tenants.count == 1 ? "the tenant" : "the tenants") "
+            + "\(tenants.joined(separator: ", ")), so the queries of other tenants may recover earlier."
+    }
+
     /// Returns the tenants that may have unflushed samples on these members; nil if any tenant may have some.
     ///
     /// Only samples that arrived at least `age` milliseconds ago count.

@@ -32,7 +32,8 @@ enum LossChecks {
                 "\(member.instance) came back with a new, damaged or outdated log \(Words.span(milliseconds: gap.endAge)) ago, "
                     + "and counts as missing until all other ingesters have flushed.",
                 remedy:
-                    "This takes half a minute. If it lasts, start the ingesters that are dead, or see why flushes fail.",
+                    "This usually takes half a minute. If it lasts, start the ingesters that are dead, or see why flushes fail."
+                    + (members.stalledTenantsNote.map { " " + $0 } ?? ""),
                 page: "docs/operation/operations.md#one-ingester-is-gone"
             )
         }

@@ -194,6 +194,7 @@ struct RingChecks {
         }
         let age = Words.span(milliseconds: first.heartbeatAge)
         let names = Words.list(dead.map(\.instance))
+        let stalled = members.stalledTenantsNote.map { " " + $0 } ?? ""
         let hasRestoredRing = refusesQueries || dead.count == members.count
         return [
             Problem(
@@ -203,7 +204,7 @@ struct RingChecks {
                     : "The ingesters \(names) have sent no heartbeat for \(age) or longer\(effect).",
                 remedy: (dead.count == 1
                     ? "Start it again with its disk" : "Start them again with their disks")
-                    + "; engram ring says when one can be forgotten."
+                    + "; engram ring says when one can be forgotten." + stalled
                     + (hasRestoredRing
                         ? " If they belong to the former cluster of a restored database, run engram ring clear."
                         : ""),

@@ -38,6 +38,25 @@ import Testing
         #expect(problems(zones, replicationFactor: replicationFactor) == [])
     }
 
+    @Test func `a dead ingester and a gap are reported with the tenants whose flushes fail`() {
+        var members = (0..<3).map {
+            RingMember(
+                instance: "i\($0)",
+                address: "i\($0):1",
+                state: .active,
+                tokens: [UInt32($0)]
+            )
+        }
+        members[0].heartbeatAge = 300_000
+        members[1].gap = LogGap(startAge: 2000, endAge: 1000)
+        members[1].stalled = StalledFlushes(tenants: ["b"], othersUnstoredAge: 0)
+        members[2].stalled = StalledFlushes(tenants: ["a", "b"], othersUnstoredAge: 0)
+        let problems =
+            RingChecks(members, heartbeatTimeout: 60_000, replicationFactor: 3).problems.prefix(1)
+            + LossChecks.problems(gapsOf: members)
+        #expect(problems.map { $0.remedy.contains("for the tenants a, b, so") } == [true, true])
+    }
+
     @Test(arguments: [[""], ["", ""]])
     func `a replication factor that is only assumed is said to be`(zones: [String]) {
         let assumed = problems(zones, replicationFactor: nil)

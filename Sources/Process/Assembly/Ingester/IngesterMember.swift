@@ -128,7 +128,8 @@ final class IngesterMember: RingParticipant {
         logger.warning(
             "not everything is flushed, trying again",
             metadata: [
-                "tenants": "\(report.failures.count)", "error": "\(report.failures[0].cause)",
+                "tenants": "\(report.failures.count)", "tenant": "\(report.failures[0].tenant)",
+                "error": "\(report.failures[0].cause)",
             ]
         )
         return false

@@ -55,6 +55,7 @@ struct RingTable {
                     ?? "\(member.instance) is dead, and all its samples are stored: it can be removed"
             )
         }
+        if !notes.isEmpty, let note = members.stalledTenantsNote { notes.append(note) }
     }
 
     var text: String {
