@@ -145,6 +145,31 @@ import Testing
         #expect(scheduler.waitingCount == 0)
     }
 
+    @Test func `cancelling one part of a query does not cancel another part`() async throws {
+        let scheduler = scheduler(cores: 1)
+        let query = scheduler.query(of: a, helpers: SerialWorkers())
+        let (begun, done) = (Flag(), Flag())
+        defer { done.set() }
+        let running = Task {
+            try await query.run(on: threads) {
+                begun.set()
+                while !done.isSet { sched_yield() }
+            }
+        }
+        try await eventually { begun.isSet }
+        let needed = Task { try await query.run(on: threads) { 7 } }
+        try await eventually { scheduler.waitingCount == 1 }
+        let needless = Task { try await query.run(on: threads) { 8 } }
+        try await eventually { scheduler.waitingCount == 2 }
+        needless.cancel()
+        running.cancel()
+        try await eventually { scheduler.waitingCount < 2 }
+        done.set()
+        #expect(try await needed.value == 7)
+        await #expect(throws: SchedulingError.self) { try await needless.value }
+        try await running.value
+    }
+
     @Test func `never do more threads compute than there are cores`() async throws {
         let scheduler = scheduler(cores: 3)
         let counts = Counts()

@@ -74,9 +74,10 @@ package final class ScheduledQuery: EvaluationWorkers {
         sizeOfWork.store(size, ordering: .relaxed)
         let (work, outcome) = (SharedSlot(body), SharedSlot<Result<Value, any Error>>())
         defer { work.take() }
+        let ticket = ObjectIdentifier(outcome)
         await withTaskCancellationHandler {
             await withCheckedContinuation { (continuation: CheckedContinuation<Void, Never>) in
-                scheduler.enter(self) { [scheduler] mayCompute in
+                scheduler.enter(self, ticket: ticket) { [scheduler] mayCompute in
                     guard mayCompute else {
                         outcome.put(.failure(SchedulingError.cancelled))
                         return continuation.resume()
@@ -87,10 +88,10 @@ package final class ScheduledQuery: EvaluationWorkers {
                         continuation.resume()
                     }
                 }
-                if Task.isCancelled { scheduler.abandon(self) }
+                if Task.isCancelled { scheduler.abandon(ticket) }
             }
         } onCancel: {
-            scheduler.abandon(self)
+            scheduler.abandon(ticket)
         }
         // There is no outcome if the pool has stopped.
         guard let result = outcome.take() else { throw CancellationError() }

@@ -16,7 +16,9 @@ package final class Scheduler: Sendable {
         let query: ScheduledQuery
         /// Whether the waiter is a thread that yielded in the middle of its work.
         let isParked: Bool
-        /// Called with true when the query gets a core, or with false if the query was abandoned.
+        /// Identifies the request for ``abandon(_:)``; nil if the request cannot be abandoned.
+        let ticket: ObjectIdentifier?
+        /// Called with true when the query gets a core, or with false if the request was abandoned.
         let wake: @Sendable (Bool) -> Void
     }
 
@@ -64,11 +66,14 @@ package final class Scheduler: Sendable {
     func enter(
         _ query: ScheduledQuery,
         isParked: Bool = false,
+        ticket: ObjectIdentifier? = nil,
         wake: @escaping @Sendable (Bool) -> Void
     ) {
         let mayStart = state.withLock { state in
             guard state.idle > 0 else {
-                state.waiting.append(Waiting(query: query, isParked: isParked, wake: wake))
+                state.waiting.append(
+                    Waiting(query: query, isParked: isParked, ticket: ticket, wake: wake)
+                )
                 return false
             }
             state.idle -= 1
@@ -78,10 +83,12 @@ package final class Scheduler: Sendable {
         if mayStart { wake(true) }
     }
 
-    /// Removes a query that has not started from the queue, and calls its `wake` with false.
-    func abandon(_ query: ScheduledQuery) {
+    /// Removes the request with this ticket if it still waits for a core, and calls its `wake` with false.
+    ///
+    /// Other requests of the same query keep waiting, because a query may cancel one of its parts and need the others.
+    func abandon(_ ticket: ObjectIdentifier) {
         let abandoned = state.withLock { state -> Waiting? in
-            let index = state.waiting.firstIndex { $0.query === query && !$0.isParked }
+            let index = state.waiting.firstIndex { $0.ticket == ticket }
             return index.map { state.waiting.remove(at: $0) }
         }
         abandoned?.wake(false)
@@ -120,7 +127,9 @@ package final class Scheduler: Sendable {
             else { return nil }
             let next = begin(index, &state)
             count(query.stop(), of: query, &state)
-            state.waiting.append(Waiting(query: query, isParked: true, wake: { _ in own.signal() }))
+            state.waiting.append(
+                Waiting(query: query, isParked: true, ticket: nil, wake: { _ in own.signal() })
+            )
             return next
         }
         guard let next else { return }
