@@ -27,7 +27,7 @@ extension QueryAPI {
                 ]
                     + Self.serviceTimes,
                 answer:
-                    "`data` lists each trace's `id`, `time`, duration in `seconds`, and `cause`: the service that caused the error or took the most time. `data` is null if the tenant has no Jaeger",
+                    "`data` lists the traces by `id`. `time` and `seconds` are the start and the duration of the searched service's span, and `cause` is the service that caused the error or took the most time. `data` is null if the tenant has no Jaeger",
                 traces
             )
         ]
