@@ -143,7 +143,7 @@ package struct DataSetGenerator<Random: RandomNumberGenerator> {
         return result
     }
 
-    /// Each series begins late and ends with a staleness marker, twice.
+    /// Returns two series that each begin at a random time, go stale, resume after a short gap, and go stale again.
     private mutating func shortLived() -> [SeriesSamples] {
         ["api", "web"].map { job in
             let times = regularTimes()

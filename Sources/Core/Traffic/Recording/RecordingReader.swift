@@ -103,9 +103,10 @@ struct RecordingReader: Sendable {
         )
     }
 
-    /// Returns the end of the first hour from which the raw series can replace the recording; nil if there is none.
+    /// Finds the first hour for which readers can use the raw series instead of the recording, and returns its end.
     ///
-    /// From that hour on, the sources still have all samples that were recorded.
+    /// The raw series must still have all recorded samples of that hour and of the later hours in `ends`. The result is
+    /// nil if there is no such hour, or if the raw series have ended.
     private func firstSentHour(among ends: [Int64]) async throws -> Int64? {
         guard let first = ends.first, let last = ends.last else { return nil }
         let removals = try await removals(around: first - Slots.hour...last)

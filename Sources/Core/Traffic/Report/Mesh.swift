@@ -138,10 +138,10 @@ struct Mesh: Sendable {
         }
     }
 
-    /// Returns the nodes of the hosts under which this workload is addressed.
+    /// Returns the graph nodes for the host names that callers use to reach the workload `node`.
     ///
-    /// Such a node holds the requests that were sent to the host but reached no workload, for example because the
-    /// workload had no healthy pod.
+    /// Each returned node holds the requests that were sent to its host name but reached no workload, for example
+    /// because the workload had no healthy pod.
     func hosts(of node: Node) -> [Node] {
         guard node.party.kind == .workload else { return [] }
         let own = Set(node.incoming.map { ByteString($0.flow.host) })

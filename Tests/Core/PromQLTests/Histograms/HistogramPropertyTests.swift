@@ -88,7 +88,8 @@ import Testing
             var nothing = right
             nothing.multiply(by: 0)
             var expected = try left.adding(nothing).histogram
-            // An empty histogram has no buckets that widen the zero bucket.
+            // The buckets of `right` can raise the zero threshold of `back`. The buckets of `nothing` are empty, so
+            // `expected` may have a lower threshold. Raise that threshold before the comparison.
             let threshold = back.zeroThreshold
             expected.widenZeroBucket(to: expected.widenedZeroBucket(threshold: threshold))
             back.sum = expected.sum
