@@ -5,7 +5,9 @@ package protocol RingParticipant: Sendable {
     /// Milliseconds since the arrival of the oldest sample that may not be in a block yet; nil if that is not known.
     var unstoredAge: Int64? { get }
 
-    /// The tenants whose flushes fail; nil if there are none, or if the age of the other tenants' samples is not known.
+    /// The tenants whose flushes fail, together with the ``unstoredAge`` of the remaining tenants.
+    ///
+    /// It is nil if no tenant's flushes fail, or if that age is not known.
     var stalledFlushes: StalledFlushes? { get }
 
     /// Whether any sample may not be in a block yet.

@@ -197,9 +197,9 @@ package final class RingWatch: IngesterDirectory {
             )
         }
         let begunAt = clock.uptime
-        // On the first read of the ring, fetch the departed members both before and after the current members, because
-        // a member may leave or return between the calls. Later reads skip the fetch before, because it would double
-        // the wait during an outage of the store.
+        // The departed members and the current members come from separate calls, and a member may leave or return in
+        // between. The first read of the ring therefore fetches the departed members twice: here, and again below.
+        // Later reads skip the call here, because it would double the wait during an outage of the store.
         let departedBefore = copy == nil ? await departedMembers() : []
         let members = try await members(since: isWhole ? nil : copy)
         try checkSettings(against: members)

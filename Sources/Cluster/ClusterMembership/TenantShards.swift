@@ -12,7 +12,10 @@ package final class TenantShards: Sendable {
     private let isRead: @Sendable () -> Bool
     private let clock: any ProcessClock
     private let sizes = Mutex(ShardSizes())
-    /// The uptime at which each ``digest`` was last seen: in this process (`own`), or only in others (`foreign`).
+    /// The uptime at which each ``digest`` was last seen.
+    ///
+    /// `own` holds the digests that this process has used recently. `foreign` holds the digests of other processes that
+    /// were not in `own` when they were seen.
     private let digests = Mutex((own: [String: Int64](), foreign: [String: Int64]()))
     /// The uptime at which the last comparison of shard sizes with other processes expires.
     private let trustedUntil = Atomic<Int64>(.max)

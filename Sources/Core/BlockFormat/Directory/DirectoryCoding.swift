@@ -25,7 +25,9 @@ enum DirectoryCoding {
         SummaryLayout.timesSection: .timestamps, SummaryLayout.valuesSection: .values,
     ]
 
-    /// The sections that this version can read; the pages of other sections are skipped, except for summaries.
+    /// The sections whose pages the decoder collects in `Sections.known`.
+    ///
+    /// The pages of summary sections go to `Sections.summaries` instead. The pages of any other section are skipped.
     private static let readSections: Set<BlockSection> = [
         .labels, .timestamps, .values, .digests, .histograms, .starts, .exemplars, .metadata,
     ]

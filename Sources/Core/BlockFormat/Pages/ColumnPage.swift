@@ -1,6 +1,8 @@
 internal import ChunkCoding
 
-/// An open page of columns, which hold timestamps, values, start timestamps, histogram chunks or summary values.
+/// A verified and decompressed page of columns.
+///
+/// The columns hold timestamps, values, start timestamps, histogram chunks or summary values.
 struct ColumnPage: Sendable {
     private let bytes: [UInt8]
     private let page: BlockPage
@@ -49,7 +51,7 @@ struct ColumnPage: Sendable {
     }
 }
 
-/// The open pages of one section, in order of their columns.
+/// The decompressed pages of one section, in order of their columns.
 ///
 /// Concurrent readers would contend on the reference counts of the pages, so columns are accessed through unsafe
 /// pointers. The pointers stay valid for the lifetime of this value, because the pages' arrays never change.
