@@ -116,10 +116,10 @@ public struct NewBlock: Sendable {
     /// A summary of each metric in the block, which the catalog stores for cardinality reports.
     public var metrics: [MetricSummary]
     public var body: [UInt8]
-    /// The number of the newest deletion request that must not be applied to this block; later requests are applied.
+    /// A deletion request number; only requests with higher numbers remove samples from this block.
     ///
-    /// It is usually nil. The store then uses the number of the tenant's newest request for which all ingesters have
-    /// flushed their heads.
+    /// The value is usually nil. The store then uses the number of the tenant's newest request for which all ingesters
+    /// have flushed their heads.
     public var deletionsSeen: Int64?
 
     public init(

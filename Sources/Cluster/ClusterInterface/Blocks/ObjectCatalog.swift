@@ -95,7 +95,7 @@ package protocol ObjectCatalog: Sendable {
 
     func noteDescribed(_ deletion: SeriesDeletion) async throws
 
-    /// The retention policies of all tenants that have been applied and have removed series.
+    /// The retention policies that have removed blocks or series, across all tenants.
     ///
     /// - Parameter onlyUndescribed: Whether to omit the policies that have already been written to the bucket with
     ///   their latest ``AppliedRetention/time``.
@@ -179,8 +179,9 @@ package protocol ObjectCatalog: Sendable {
 
     /// Records a possible data loss before a recovery applies a deletion request a second time.
     ///
-    /// The second run may delete samples that were written after the request was made. So the loss is recorded only if
-    /// the request's range overlaps blocks that were stored after that time.
+    /// The second run may delete samples that were written after the request was made. Only blocks that were stored
+    /// after the request can hold such samples. If no live block of this kind overlaps the request's range, the call
+    /// records nothing.
     func noteRepeating(_ deletion: SeriesDeletion) async throws
 
     /// Records a deletion request that a recovery has found in the bucket, without applying it to live blocks.

@@ -123,7 +123,8 @@ public protocol DataLossStore: Sendable {
     /// Records a loss; the call may be repeated.
     ///
     /// Nothing happens if the range is empty, or if a recorded loss of the same tenant and cause already includes the
-    /// range. This comparison ignores acknowledged losses whose number is lower than that of `loss`.
+    /// range. If `loss` was recorded before and so has a ``DataLoss/number``, acknowledged losses with lower numbers
+    /// are ignored in this check. This keeps the acknowledgement of an older loss from hiding `loss`.
     ///
     /// If an unacknowledged loss of the same tenant and cause overlaps or touches the range, the call widens that loss
     /// instead of adding a new one.

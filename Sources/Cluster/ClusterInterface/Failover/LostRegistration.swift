@@ -11,9 +11,9 @@ package struct LostRegistration: Sendable, Equatable {
     package var joinedAt: Int64
     /// When this process first saw the instance's last registration, in milliseconds since the Unix epoch.
     ///
-    /// The time is used to estimate when the rollback happened. A term (see ``StoreHistory``) whose
-    /// ``StoreMark/progress`` is later than this time must have begun after the rollback, so the estimate ignores that
-    /// term.
+    /// The database was rolled back to a point before this time. The store estimates that point from the
+    /// ``StoreMark/progress`` of earlier terms, which is roughly a timestamp. The estimate ignores terms whose progress
+    /// is later than `seenAt`, because they must have begun after the rollback.
     package var seenAt: Int64
 
     /// The maximum difference between `joinedAt` or `seenAt` and the database's clock, in milliseconds.

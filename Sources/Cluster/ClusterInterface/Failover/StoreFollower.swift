@@ -214,9 +214,10 @@ public final class StoreFollower: Sendable {
         // `since` is in the future if the database's clock has been set back.
         let isOverdue = abs(now - ingester.since) >= timeout
         if ingester.wentBack { return ingester.cannotTell || isOverdue }
-        // No commit is known to be lost at this point; `isDoubtful` means only that a standby was promoted. Keep
-        // waiting while the ingester may still return and check the catalog, instead of recording a data loss. Most
-        // failovers lose nothing, and queries are delayed only briefly.
+        // No commit is known to be lost here; `isDoubtful` means only that a standby was promoted. Giving up records a
+        // data loss, although most failovers lose nothing. So give up only if the ingester does not know what it has
+        // flushed, or if it is overdue and has left the ring. Meanwhile, queries wait for at most
+        // `CatalogWait.patience` and then proceed with a warning.
         return ingester.isDoubtful && (ingester.cannotTell || isOverdue && ingester.hasLeftRing)
     }
 
