@@ -12,7 +12,8 @@ extension IngesterDirectory {
     package func storeSamples(of tenant: TenantID, on ring: any RingStore) async throws {
         let known = readers()
         let readers = readers(of: tenant)
-        // A skipped ingester counts as missing, because it may return and flush the samples in its log again.
+        // `skipped` lists the dead ingesters that queries ignore because other ingesters have flushed the same samples.
+        // Here they count as missing, because a dead ingester may come back and flush those samples again from its log.
         let missing = readers.skipped.union(readers.missing.map(\.instance))
         guard missing.isEmpty else {
             let list = missing.sorted().joined(separator: ", ")

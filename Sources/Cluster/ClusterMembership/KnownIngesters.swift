@@ -7,7 +7,7 @@ package import HashRing
 /// seen, the database was rolled back. The database may then have lost both an ingester's row in the ring and that
 /// ingester's blocks.
 package struct KnownIngesters: Sendable, Equatable {
-    /// The registrations that an instance has made with its most recent write-ahead log.
+    /// Summarises the registrations of one instance since it began to use its current write-ahead log.
     private struct Entry: Sendable, Equatable {
         var logID: String
         var firstEpoch: Int64

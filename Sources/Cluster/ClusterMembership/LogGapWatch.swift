@@ -108,7 +108,8 @@ package final class LogGapWatch: CallAdmission {
         guard let age = repair.lastMissingAge(of: request.tenant.name, at: now) ?? unchecked else {
             return
         }
-        // A sample's timestamp may be up to this far in the future when the sample arrives.
+        // The missing samples arrived at least `age` ago, but their timestamps may be up to the creation grace period
+        // later than their arrival. So refuse a query that starts before the latest such timestamp.
         let ahead = limits.limits(for: request.tenant).creationGracePeriodMilliseconds
         let (complete, overflows) = (clock.wallClock - age).addingReportingOverflow(ahead)
         guard overflows || request.range.start < complete else { return }
@@ -132,8 +133,9 @@ package final class LogGapWatch: CallAdmission {
 
     /// Returns whether the ingester may accept writes before it has registered.
     ///
-    /// It may do so if its row in the last known ring accepts writes, and has the same address and log ID. In that
-    /// case, the ingester also takes the name of its cluster from that row.
+    /// Writes are allowed if the ingester's row in the last known ring is in a state that accepts writes, and has this
+    /// process's address and log ID. In that case, the method also copies the cluster name from the row to
+    /// ``identity``.
     func resume(at address: String) -> Bool {
         state.withLock { state in
             guard let row = state.row, row.state.takesWrites, row.address == address,

@@ -29,7 +29,8 @@ package final class MemberLifecycle: Sendable {
         var needsStore = true
         /// The uptime by which all processes will have seen that the ingester has started.
         ///
-        /// The value is nil until the ingester is on the ring, and `Int64.max` after `noteKnown()` has been called.
+        /// The value is nil until the ingester is on the ring. When this uptime is reached, the lifecycle calls
+        /// `participant.noteKnown()` and sets the value to `Int64.max`, so that the call is made only once.
         var knownAt: Int64?
         /// The time since which all calls to the store have failed; nil if the last call succeeded.
         var failingSince: Int64?
@@ -190,8 +191,9 @@ package final class MemberLifecycle: Sendable {
         where runState.membership.phase == .unregistering
             && (!runState.needsStore || gaps.waitsForName)
             && !control.wantsStop:
-            // A stopping ingester with nothing to flush gives up removing its ring row if the store is unavailable. The
-            // row, if there is one, stays on the ring as it would after a crash.
+            // The store call has failed. Instead of retrying, let the ingester exit without removing its ring row,
+            // because it had nothing to flush or the row belongs to another process. The row, if there is one, stays on
+            // the ring as it would after a crash.
             runState.passage = .before
             return [.unregistered]
         case .event(let event): return [event]
@@ -249,7 +251,8 @@ package final class MemberLifecycle: Sendable {
     ///
     /// If the task is cancelled first, the remaining samples stay in the log.
     private func flushEverything(isLeaving: Bool) async {
-        // An ingester that is not leaving may accept writes, so each attempt stores a small block for every tenant.
+        // Back off for longer if the ingester is not leaving. It may then still accept writes, so frequent attempts
+        // would store many small blocks for every tenant.
         let longest = isLeaving ? Self.flushPause : Self.longestFlushPause
         let backoff = Backoff(first: Self.flushPause, longest: longest)
         var failures = 0
@@ -282,7 +285,8 @@ package final class MemberLifecycle: Sendable {
                 return .heartbeatStored
             }
         case .unregister(let member):
-            // Keep the row if the log has a gap, so that queries count the member as missing.
+            // If the log has a gap, report success without removing the row. The row stays on the ring so that queries
+            // count this ingester as missing.
             guard gaps.gap == nil else { return .unregistered }
             return await outcome(for: member) {
                 try await store.unregister(member)

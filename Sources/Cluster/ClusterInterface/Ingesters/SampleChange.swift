@@ -1,6 +1,6 @@
 public import MetricsModel
 
-/// The last change of a tenant's samples in a time range, in the memory of an ingester.
+/// Identifies the most recent change that an ingester has made to a tenant's in-memory samples within a time range.
 public struct SampleChange: Sendable, Equatable {
     public var range: TimeRange
     /// The ID of the change, which is unique across ingesters and restarts.

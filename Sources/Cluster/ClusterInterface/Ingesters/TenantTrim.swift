@@ -8,8 +8,9 @@ public struct TenantTrim: Sendable, Equatable {
     public var samples: UInt64
     /// The first segment needed for exemplars and metadata; not less than ``samples``.
     ///
-    /// Older exemplars and metadata that are still needed have been written again, to this segment or a later one. If a
-    /// checkpoint was made at a position before this segment, its data for this tenant is out of date.
+    /// Any exemplars and metadata from earlier segments that the tenant still needs have been written again, to this
+    /// segment or a later one. A checkpoint's copy of the tenant is out of date if the copy was made before this
+    /// segment began.
     public var rest: UInt64
 
     public init(samples: UInt64, rest: UInt64) {

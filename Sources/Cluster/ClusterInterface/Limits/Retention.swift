@@ -42,7 +42,10 @@ public struct Retention: Sendable {
         return overflows ? nil : time
     }
 
-    /// The retention cutoffs that apply to a selector's series and are later than ``oldestTime(of:)``.
+    /// Returns the retention cutoffs for the series that match `selector`.
+    ///
+    /// The result omits the policy's earliest cutoff, which is ``oldestTime(of:)``. The caller has to apply that cutoff
+    /// separately.
     ///
     /// - Returns: nil if these cutoffs hide no sample at or after `start`.
     package func cutoffs(

@@ -14,7 +14,8 @@ package protocol RetentionStore: Sendable {
 
     /// Records that a policy is about to remove series.
     ///
-    /// For each policy, the store keeps the latest ``AppliedRetention/time`` for ever.
+    /// The store keeps one record per tenant and policy, with the latest ``AppliedRetention/time``. The record never
+    /// expires.
     func add(_ applied: AppliedRetention) async throws
 
     func appliedRetentions(of tenant: TenantID) async throws -> [AppliedRetention]

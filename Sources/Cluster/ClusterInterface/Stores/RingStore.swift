@@ -8,9 +8,9 @@ public protocol RingStore: Sendable {
     ///
     /// An existing row keeps its tokens if `member.tokens` is empty.
     ///
-    /// An instance that left the ring earlier may have missed the deletion requests that were pending at that time, and
-    /// all later requests. The missed requests have numbers above the returned ``RingMember/deletionsSeen``. The row
-    /// keeps that value until a heartbeat clears it.
+    /// An instance that left the ring earlier may have missed deletion requests: those that were pending when it left,
+    /// and all later ones. The missed requests have sequence numbers above the returned ``RingMember/deletionsSeen``.
+    /// The row keeps its `deletionsSeen` until a heartbeat clears it.
     ///
     /// - Returns: The row as it is now, with the epoch that this process has to use from now on.
     func register(_ member: RingMember) async throws -> RingMember
@@ -26,9 +26,11 @@ public protocol RingStore: Sendable {
 
     /// Removes the member's row if the row has the same epoch as `member`.
     ///
-    /// The store also records the number up to which all deletion requests have been flushed. This is the number of the
-    /// oldest pending request minus one, or the number of the newest request if none is pending. If the instance
-    /// registers again, the requests with higher numbers count as missed.
+    /// Deletion requests are numbered in ascending order. The store saves the number up to which all requests have been
+    /// flushed. If the instance registers again, it is considered to have missed the requests with higher numbers.
+    ///
+    /// The saved number is the row's ``RingMember/deletionsSeen``, if the row has one. Otherwise it is one less than
+    /// the number of the oldest pending request, or the number of the newest request if none is pending.
     func unregister(_ member: RingMember) async throws
 
     /// The rows of all members, sorted by instance name.
