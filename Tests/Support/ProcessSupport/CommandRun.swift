@@ -25,7 +25,8 @@ package struct CommandRun: Equatable {
 
     /// Runs `engram doctor` for a cluster.
     ///
-    /// If the ring is empty or unreadable, the command asks the server at `http.listen`, which must not be a developer's own.
+    /// If the ring is empty or unreadable, the command contacts the server at `http.listen`. That setting gets an
+    /// unused port here, so that the command cannot reach a server that a developer is running.
     package static func doctor(_ arguments: [String]) throws -> CommandRun {
         try CommandRun(
             ["doctor", "--http-listen", "127.0.0.1:\(try LoopbackPort.free())"] + arguments

@@ -47,9 +47,12 @@ package final class EngramProcess {
         self.arguments = ["--http-listen", "127.0.0.1:\(port)"] + arguments
     }
 
-    /// A process with all roles that is ready; its data is in its folder.
+    /// Starts a process with all roles, and waits until it is ready.
     ///
-    /// - Parameter keepsPort: Whether clients use its port after it has ended; otherwise it binds port 0.
+    /// By default, the process keeps its data in its ``folder``.
+    ///
+    /// - Parameter keepsPort: Whether the process gets a reserved port instead of binding port 0. Pass true if clients
+    ///   still use the port after the process has stopped or restarted.
     package static func single(
         _ arguments: [String] = [],
         environment: [String: String] = [:],
@@ -61,7 +64,8 @@ package final class EngramProcess {
             ["--telemetry-self-monitoring-interval", "0"] + arguments,
             environment: environment,
             dataDirectory: dataDirectory,
-            // A process ends idle sessions of PostgreSQL that are named after its configured port.
+            // Engram names its PostgreSQL sessions after its instance ID and configured port, and closes idle sessions
+            // with that name. With port 0, the processes of different tests could close each other's sessions.
             keepsPort: keepsPort || arguments.contains { $0.hasPrefix("postgres://") }
         )
         try process.start()
@@ -70,8 +74,8 @@ package final class EngramProcess {
 
     /// Like ``single(_:environment:dataDirectory:keepsPort:)``, for tests that measure memory.
     ///
-    /// Its allocator gives freed memory back at once. By default it waits ten seconds, and the peak of the same request
-    /// then differs by tens of MB from run to run.
+    /// The allocator of this process returns freed memory to the system at once. With the default delay of ten seconds,
+    /// the peak memory of the same request differs by tens of MB from run to run.
     package static func measured(_ arguments: [String] = []) throws -> EngramProcess {
         try single(arguments, environment: ["MALLOC_CONF": "dirty_decay_ms:0,thp:default"])
     }
@@ -96,7 +100,7 @@ package final class EngramProcess {
         if !keepsPort { port = 0 }
         earlierLogSize = wholeLog.utf8.count
         var arguments = arguments
-        // Distributors of the last release keep no files.
+        // A distributor of the last release keeps no files, so it is not given a data directory.
         if !arguments.contains("--data-directory"),
             executable != .distributor || releasedFolder == nil
         {

@@ -39,7 +39,8 @@ package struct LoadWriter: Sendable {
 
     /// Sends on one connection until the flag is set or a request fails.
     ///
-    /// - Returns: The answer other than 2xx that ended it; nil if the connection failed.
+    /// - Returns: The response that ended the run, if its status was not 2xx. In all other cases nil, also if the
+    ///   connection failed.
     package mutating func run(until stop: StopFlag, atMost limit: Int = .max) -> HTTPAnswer? {
         let port = ports[nextRequest % ports.count]
         guard let connection = try? HTTPConnection(port: port, timeout: 30) else { return nil }
@@ -71,7 +72,7 @@ package struct LoadWriter: Sendable {
 
     /// Compares the stored samples with those that were sent since request `first`.
     ///
-    /// - Returns: The first differences by sample; empty if there are none.
+    /// - Returns: Descriptions of up to eight differences, followed by the total count if there are more.
     package func faults(since first: Int = 0, in client: QueryClient) throws -> [String] {
         guard first < nextRequest + 1 else { return [] }
         var client = client

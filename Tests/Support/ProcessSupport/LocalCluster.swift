@@ -28,11 +28,11 @@ package final class LocalCluster {
     ///
     /// - Parameters:
     ///   - queriers: Extra arguments for the queriers; `extra` is for the distributors.
-    ///   - ingesters: Arguments of the ingesters alone.
+    ///   - ingesters: Extra arguments for the ingesters.
     ///   - isPooled: Whether processes reach the database through a pgbouncer in transaction mode.
-    ///   - dataDirectories: Maps a zone to the data directory that its ingesters use instead of the default.
-    ///   - ingestersPerZone: The ingesters of zone a come first.
-    ///   - databaseHost: Where its own PostgreSQL runs; nil for this machine.
+    ///   - dataDirectories: Maps a zone to the data directory that its first ingester uses instead of the default.
+    ///   - ingestersPerZone: The number of ingesters in each zone. ``ingesters`` lists those of zone a first.
+    ///   - databaseHost: The host of the PostgreSQL server if `ownsPostgres` is true; nil for this machine.
     ///   - heartbeatTimeout: The setting `ring.heartbeatTimeout`.
     ///   - pollInterval: The setting `ring.pollInterval`.
     ///   - frontCount: The number of distributors, and of queriers.
@@ -86,7 +86,7 @@ package final class LocalCluster {
         try start()
     }
 
-    /// Arguments of the processes that clients talk to; nothing balances their load, so they stop at once.
+    /// Arguments of distributors and queriers, which need no drain delay because no load balancer is in front of them.
     private static let serving = ["--auth-mode", "header", "--http-drain-delay", "0"]
 
     /// Returns another ingester that is not started and not in ``ingesters``.

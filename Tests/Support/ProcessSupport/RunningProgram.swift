@@ -6,8 +6,8 @@ import TestSupport
 ///
 /// It ends when the test process ends, even after a crash.
 ///
-/// A shell runs the program. It kills the program when its standard input closes, which happens when this process ends,
-/// and exits with the program's status.
+/// A shell runs the program, and exits with the program's status. When the test process ends, the shell's standard
+/// input closes, and the shell kills the program.
 package final class RunningProgram {
     /// The process ID of the program, not of the shell.
     package let processID: Int32
@@ -106,9 +106,10 @@ package final class RunningProgram {
         return ticks / Double(sysconf(Int32(_SC_CLK_TCK)))
     }
 
-    /// Waits for a condition that takes the program much CPU time, however small its share of the machine is.
+    /// Waits for a condition, with a limit on the program's CPU time instead of on the elapsed time.
     ///
-    /// - Throws: If the program has computed for `cpuSeconds` in all, or for less than a second within a minute.
+    /// - Throws: If the program's total CPU time reaches `cpuSeconds`, or if the program seems stuck because it uses
+    ///   less than one second of CPU time in a minute.
     package func waitWhileComputing(
         atMost cpuSeconds: Double,
         for what: @autoclosure () -> String,
@@ -154,7 +155,9 @@ package final class RunningProgram {
         return errno == 0 ? niceness : nil
     }
 
-    /// Threads of Swift's pool block most signals, and a child inherits that.
+    /// Starts the process with no signal blocked.
+    ///
+    /// Threads of Swift's pool block most signals, and a child would inherit that signal mask.
     private static func runWithAllSignals(_ process: Process) throws {
         var none = sigset_t()
         var before = sigset_t()

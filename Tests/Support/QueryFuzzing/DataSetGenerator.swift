@@ -3,14 +3,14 @@ internal import PromQL
 
 /// Generates data: counters, gauges, unusual values and buckets, with gaps, resets and staleness markers.
 ///
-/// Times are milliseconds from ``start`` to ``end``. Their milliseconds within the second are at least 100 away
-/// from 0, 500 and ``queryMillisecond``. So if a query runs at that millisecond and its ranges are whole
-/// seconds (within a few milliseconds), no sample lies on the border of a window, and it does not matter
-/// whether windows include their left border.
+/// Timestamps are in milliseconds, from ``start`` to ``end``. The millisecond part of each timestamp is at least 100
+/// away from 0 and 500, and about as far from ``queryMillisecond``. Suppose that a query runs at `queryMillisecond`,
+/// and that its ranges are whole seconds, give or take a few milliseconds. Then no sample lies on the border of a
+/// window, so it does not matter whether windows include their left border.
 ///
-/// Values are multiples of 1/4 with few digits, so that sums are exact in any order. Counters fall to at most
-/// half when they are reset, and otherwise increase slowly. So it does not matter either how extrapolation
-/// treats the zero of a counter, except close to a reset in ``requests_total``.
+/// Values are multiples of 1/4 with few digits, so that sums are exact in any order. A reset at least halves a counter,
+/// and otherwise counters increase slowly. So it does not matter how extrapolation treats the point at which a counter
+/// would be zero. The exception is `requests_total` close to a reset, where it is nearly zero.
 package struct DataSetGenerator<Random: RandomNumberGenerator> {
     package var random: Random
 

@@ -78,8 +78,8 @@ extension ExpressionGenerator {
         return .text("1")
     }
 
-    /// - Parameter mostLabels: The limit on the labels. With three, `count_values` of Prometheus 2.42 overwrites its own
-    ///   list and loses a label.
+    /// - Parameter mostLabels: The maximum number of labels in the `by` or `without` clause. With three labels,
+    ///   `count_values` in Prometheus 2.42 overwrites its list of grouping labels and loses one of them.
     private mutating func grouping(mostLabels: Int) -> QueryTree.Part {
         guard chance(0.65) else { return .text("") }
         let labels = (0..<min(mostLabels, pick([0, 1, 1, 1, 2, 2, 3]))).map { _ in

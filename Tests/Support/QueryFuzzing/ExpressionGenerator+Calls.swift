@@ -15,7 +15,7 @@ extension ExpressionGenerator {
         ]
         let isApproximate = allowsApproximate && chance(0.4)
         let name = pick(isApproximate ? approximateNames : exactNames)
-        // The difference of two inexact values may have any number of correct digits.
+        // The argument must be exact, because subtracting two inexact values can lose any number of correct digits.
         let argument = exact(.matrix, depth: depth - 1)
         let arguments: [QueryTree.Part] =
             switch name {
@@ -160,7 +160,7 @@ extension ExpressionGenerator {
             switch type {
             case .scalar: arguments.append(parameter(["0.5", "0", "1", "2", "NaN", "-Inf"]))
             case .string: arguments.append(.text(pick(["\"job\"", "\"q\"", "\"(.*)\"", "\"$1\""])))
-            // Only a selector without a name is allowed here.
+            // The second argument of `info` must be a selector without a metric name.
             case .vector where function == .info && !arguments.isEmpty:
                 arguments.append(.text("{version=~\".+\"}"))
             case .vector, .matrix: arguments.append(.child(expression(type, depth: depth - 1)))

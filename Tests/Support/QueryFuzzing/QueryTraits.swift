@@ -26,13 +26,13 @@ package struct QueryTraits: OptionSet, Sendable, Hashable {
     package static let pinnedWindow = QueryTraits(rawValue: 1 << 7)
     /// A minimum, a maximum or a quantile.
     ///
-    /// If there are zeros of both signs, it may be either.
+    /// If the input contains both 0 and −0, the result may be either of them.
     package static let extreme = QueryTraits(rawValue: 1 << 8)
     /// `deriv` or `predict_linear`.
     package static let regression = QueryTraits(rawValue: 1 << 9)
     /// `timestamp` of an argument that has both `@` and `offset`.
     package static let shiftedTimestamp = QueryTraits(rawValue: 1 << 10)
-    /// A subquery whose step is longer than its range, so that it may have no step.
+    /// A subquery whose step is longer than its range, so that the range may contain no evaluation time.
     package static let sparseSubquery = QueryTraits(rawValue: 1 << 11)
     /// A subquery around another subquery, with both `@` and `offset` inside.
     package static let nestedShift = QueryTraits(rawValue: 1 << 12)

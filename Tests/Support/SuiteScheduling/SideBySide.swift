@@ -8,10 +8,11 @@ package import Testing
 package struct SideBySide: SuiteTrait, TestTrait, TestScoping {
     private static let queue = SuiteQueue()
 
-    /// A high descriptor that stays open.
+    /// A file descriptor with a high number that stays open, so that child processes do not inherit other descriptors.
     ///
-    /// In a child, Foundation closes descriptors only up to the highest one that was open a moment before. Without this
-    /// one, a server could inherit a pipe that another test has just opened, and that test would wait for its end.
+    /// When Foundation starts a child, it closes descriptors only up to the highest one that was open a moment before.
+    /// Without this high descriptor, a server could inherit a pipe that another test has just opened. That test would
+    /// then keep waiting for the pipe to close.
     private static let highestDescriptor = fcntl(STDERR_FILENO, F_DUPFD_CLOEXEC, 1000)
 
     /// The nesting level of the suites that wait for their turn; a suite at the top level has 1.

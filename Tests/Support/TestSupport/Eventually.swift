@@ -1,6 +1,7 @@
 /// Waits until other tasks or threads have made the condition true.
 ///
-/// The bound only ends a test that would hang. It counts polls, so a stalled process does not use it up.
+/// The timeout only serves to end a test that would hang. It counts polls instead of time, so it does not expire while
+/// the test process is stalled.
 ///
 /// - Throws: ``TestSupportError`` after more than two minutes, and `CancellationError`.
 package func eventually(

@@ -17,7 +17,8 @@ package struct FuzzSettings: Sendable {
 
     /// Runs `body` with the number of each case, until the cases or the seconds are used up or it returns false.
     ///
-    /// - Parameter cases: How many a thorough run has if the environment names no seconds; other runs have a tenth.
+    /// - Parameter cases: The number of cases in a thorough run; other runs have a tenth of that. It is ignored if
+    ///   ``seconds`` is set.
     /// - Returns: how many were run.
     @discardableResult
     package func run(

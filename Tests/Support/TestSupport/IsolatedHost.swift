@@ -47,12 +47,13 @@ package final class IsolatedHost: Sendable {
 
     deinit { remove() }
 
-    /// The words before a command that runs a program on the host.
+    /// The prefix that makes a command run on the isolated host.
     package var prefix: [String] { ["ip", "netns", "exec", name] }
 
     /// Loses all packets in both directions, without an error.
     ///
-    /// They are sent to a wrong hardware address. If the cable were down, they would take another route.
+    /// The packets are sent to a wrong hardware address. Taking the link down would not work, because the packets would
+    /// then take another route.
     package func cutOff() throws { try setNeighbours(inner: Self.nobody, outer: Self.nobody) }
 
     package func connect() throws {

@@ -53,7 +53,8 @@ package enum LoopbackPort {
     private static func bind(_ port: Int) throws -> Int32 {
         let descriptor = socket(AF_INET, Int32(SOCK_STREAM.rawValue | SOCK_CLOEXEC.rawValue), 0)
         guard descriptor >= 0 else { throw TestSupportError("socket: \(errno)") }
-        // Only a listener may block the port, not an old connection or a copy of this socket in a child that is starting.
+        // With `SO_REUSEADDR`, only a listening socket makes the port count as taken. Otherwise an old connection would
+        // block the port too, and so would a copy of this socket in a child process that is just starting.
         var on: Int32 = 1
         setsockopt(descriptor, SOL_SOCKET, SO_REUSEADDR, &on, socklen_t(MemoryLayout<Int32>.size))
         var address = sockaddr_in()

@@ -74,7 +74,7 @@ package final class ManualClock: Clock, ProcessClock {
         try await eventually { hasSleepers }
     }
 
-    /// Sets the time of day, also back; uptime and sleeping tasks are not affected.
+    /// Moves the wall clock forward or backward to `time`; uptime and sleeping tasks are not affected.
     package func setWallClock(_ time: Int64) {
         state.withLock { $0.wallClockAtStart = time - $0.now.offset.milliseconds }
     }

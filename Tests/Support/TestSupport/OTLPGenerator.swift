@@ -62,7 +62,7 @@ package struct OTLPGenerator {
         items[Int.random(in: items.indices, using: &random)]
     }
 
-    /// A function that makes the metric with some of its points, and the points.
+    /// Returns a function that builds a random metric from a list of points, and the points generated for that metric.
     private mutating func metric() -> (([Message]) -> Message, [Message]) {
         let (kind, number) = pick(Self.kinds)
         let head = [
@@ -150,7 +150,7 @@ package struct OTLPGenerator {
         name: String = "attributes",
         depth: Int = 0
     ) -> OTLPField {
-        // Few different lists, so that a point often has the keys of the one before.
+        // Half of the attribute lists use the same keys, so that a point often has the same keys as the previous point.
         let keys =
             pick([true, false])
             ? ["zone", "a.b"] : (0..<pick([0, 1, 4])).map { _ in pick(Self.keys) }

@@ -133,7 +133,7 @@ package final class TestAuthority: Sendable {
 }
 
 extension TestAuthority.Issued {
-    /// Replaces the files of another certificate by these, each by renaming, as careful operators do.
+    /// Overwrites the key and certificate files of `other` with copies of this one's, each by an atomic rename.
     package func replace(_ other: Self) throws {
         for (source, target) in [(key, other.key), (certificate, other.certificate)] {
             let staged = target + ".new"

@@ -132,7 +132,7 @@ extension WireWriter {
     }
 }
 
-/// Exemplars and metadata by hand. The types of the model are not known here.
+/// Writes exemplars and metadata by hand, without the types of `MetricsModel`.
 extension WireWriter {
     /// An exemplar of a series; labels as they are.
     package mutating func exemplar(

@@ -32,7 +32,7 @@ struct AnswerComparison {
         isSorted = (try? Parser.parse(tree.text, features: .all)).map(Self.isSorted) ?? false
     }
 
-    /// Whether a sort determines the sequence of the result's values, however it has ordered equal elements.
+    /// Whether `sort` or `sort_desc` determines the order of the result's values, regardless of how it breaks ties.
     private static func isSorted(_ expression: Expression) -> Bool {
         switch expression.withoutParentheses {
         case .unary(let node): isSorted(node.operand)
@@ -74,7 +74,7 @@ struct AnswerComparison {
         // The order of 0 and −0 is not defined, because they compare as equal.
         if left == 0, right == 0, traits.contains(.extreme) { return true }
         guard !traits.isDisjoint(with: .approximate) else { return false }
-        // Whether a sum is 0 or −0 depends on its first term, and so does the sign of a quotient.
+        // Whether a sum is 0 or −0 depends on its first term. Dividing by that sum can thus give either +Inf or −Inf.
         if left.isInfinite, right.isInfinite { return traits.contains(.summation) }
         guard left.isFinite, right.isFinite else { return false }
         // The variance of numbers around 10¹² that differ by little loses most of its digits, depending on their order.

@@ -60,7 +60,7 @@ final class PrometheusServer {
         return try JSONDecoder().decode(PrometheusAnswer.self, from: Data(answer.body)).answer
     }
 
-    /// One request for each quarter of an hour, because it refuses samples that are much older than the newest.
+    /// Sends one request for every 15 minutes of data, because Prometheus refuses samples much older than its newest.
     private func write(_ data: DataSet) throws {
         let times = data.series.flatMap(\.samples.timestamps)
         guard let first = times.min(), let last = times.max() else { return }

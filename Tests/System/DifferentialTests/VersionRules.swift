@@ -16,10 +16,10 @@ enum VersionRules {
     }
 
     static let rules = [
-        // 2.42 first moves the start of a counter's extrapolation to where the counter would be zero, and then
-        // compares with 1.1 times the mean distance of samples; 3 does so in the other order. Both agree on
-        // counters as the generator makes them, not on gauges and subqueries. A comparison or `count_values` turns the
-        // different values into different points.
+        // When it extrapolates a counter, 2.42 first limits the start to the time at which the counter would be zero.
+        // It then applies the threshold of 1.1 times the mean sample interval. Prometheus 3 takes these steps in the
+        // opposite order. The results agree for the generated counters, but not for gauges and subqueries. After a
+        // comparison or `count_values`, labels and timestamps can differ as well as values.
         Rule(name: "zero of a counter before the threshold") { traits, difference, _, _ in
             traits.contains(.rateOfOther) && difference.isInPoints
         },
@@ -32,8 +32,8 @@ enum VersionRules {
         Rule(name: "atan2 keeps the name") { traits, difference, _, _ in
             traits.contains(.arcTangent) && [.labels, .kind].contains(difference.nature)
         },
-        // With `@`, 2.42 uses the right window only for the first step, and moves it with later steps, which get other
-        // samples or none.
+        // With `@`, the window should be the same at every step. 2.42 uses the right window only for the first step and
+        // then moves it, so later steps see other samples or none.
         Rule(name: "a pinned window moves") { traits, difference, ours, _ in
             traits.contains(.pinnedWindow)
                 && (difference.isInPoints || ours.message.contains("factor. Expected"))
@@ -43,7 +43,8 @@ enum VersionRules {
             guard traits.contains(.regression), let values = difference.values else { return false }
             return values.ours.isInfinite && values.theirs.isNaN
         },
-        // If a subquery of a constant has no step, 2.42 returns a point after its range; 3 returns nothing.
+        // If the range of a subquery over a constant contains no evaluation time, 2.42 returns a point after that
+        // range; 3 returns nothing.
         Rule(name: "subquery without a step") { traits, _, ours, theirs in
             traits.contains(.sparseSubquery) && ours.kind == .matrix && ours.series.isEmpty
                 && theirs.kind == .matrix && theirs.series.allSatisfy { $0.values.count == 1 }
@@ -59,12 +60,14 @@ enum VersionRules {
             difference.nature == .kind && theirs.message.isEmpty
                 && ours.message.contains("many-to-one matching must be explicit")
         },
-        // 3 checks the count of `topk` and `bottomk` only if it selects something; 2.42 fails for any that is out of range.
+        // 2.42 fails for any `k` of `topk` or `bottomk` that does not fit into int64. Prometheus 3 skips that check if
+        // `k` is below 1 at all steps, because nothing is selected then.
         Rule(name: "count that selects nothing") { _, difference, ours, theirs in
             difference.nature == .kind && ours.message.isEmpty
                 && theirs.message.contains("Scalar value -") && theirs.message.contains("int64")
         },
-        // Series that a sign makes equal fail in 2.42; 3 merges them if they share no time.
+        // Negation drops the metric name, which can leave two series with the same labels. 2.42 then fails; 3 merges
+        // the series if they share no timestamp.
         Rule(name: "signs merge series") { traits, difference, ours, theirs in
             traits.contains(.negation) && difference.nature == .kind
                 && theirs.message.contains("same labelset") && ours.message.isEmpty
@@ -78,8 +81,8 @@ enum VersionRules {
         Rule(name: "nested subquery shifts a pinned selector") { traits, difference, _, _ in
             traits.contains(.nestedShift) && difference.isInPoints
         },
-        // On x86-64, Go's exponential function overflows from 2 ^ 1023.5 on, although such numbers still fit.
-        // `sinh` and `cosh` are half of that.
+        // On x86-64, Go's `exp` overflows for results of 2 ^ 1023.5 and above, although a float64 can still hold them.
+        // `sinh` and `cosh` are about half of `exp`, so they overflow from 2 ^ 1022.5, which is the bound below.
         Rule(name: "exp overflows early") { traits, difference, _, _ in
             guard traits.contains(.mathLibrary), let values = difference.values else {
                 return false

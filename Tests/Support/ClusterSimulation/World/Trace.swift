@@ -7,7 +7,7 @@ final class Trace: @unchecked Sendable {
     /// FNV-1a of all lines, including those that are no longer kept.
     private(set) var hash: UInt64 = 0xcbf2_9ce4_8422_2325
 
-    /// Number of lines that are kept of a long run.
+    /// The number of most recent lines that ``tail`` returns, unless the trace keeps all lines.
     private static let keptLines = 80
 
     init(keepsAll: Bool) { self.keepsAll = keepsAll }

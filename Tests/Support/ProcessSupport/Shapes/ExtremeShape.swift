@@ -2,9 +2,9 @@ import MetricsModel
 import RemoteWrite
 import TestSupport
 
-/// Valid data and queries of a tenant that are extreme in one dimension, and what is true of them.
+/// One tenant's data and queries, which are valid but extreme in one dimension, with the counts to expect.
 ///
-/// All series are named `m`. They have samples in two blocks of the day before yesterday, and one sample of now.
+/// All series are named `m`. They have samples in two blocks of the day before yesterday, and one sample at ``now``.
 package struct ExtremeShape {
     package enum Dimension: String, CaseIterable, Sendable {
         case labelNames, valueLength, buckets, bucketIndexes, samples, shuffledSamples, exemplars
@@ -73,14 +73,15 @@ package struct ExtremeShape {
         case .samples: addFloats([], at: times(size))
         case .shuffledSamples: addFloats([], at: times(size).shuffled(using: &random))
         case .gaps:
-            // Half of the samples arrive in order, and the others later between them.
+            // A random half of the samples arrives in order. The rest arrives afterwards, shuffled, and fills the gaps.
             let all = times(size).shuffled(using: &random)
             addFloats([], at: all[..<(size / 2)].sorted() + all[(size / 2)...])
         case .exemplars: addExemplars()
         case .metadata: addMetadata()
         case .alerts: for number in 0..<size { addFloats([("n", "\(number)")]) }
         case .steps:
-            // The range is the same for all sizes, because a range that reaches no sample takes a shortcut.
+            // Only the number of steps depends on `size`. A short range would reach no sample, and the query would then
+            // take a shortcut.
             (subqueryRange, stepCount) = (dimension.largeSize, size)
         case .matchers:
             let matchers = (0..<size).map { "\($0 % 2 == 0 ? "n" : "l\($0)")!~\"\(text(6)).+\"" }
@@ -102,7 +103,7 @@ package struct ExtremeShape {
         String(decoding: random.bytes(count: length).map { 97 + $0 % 26 }, as: UTF8.self)
     }
 
-    /// Single buckets between the smallest and the largest index.
+    /// Returns a generator of `count` spans of one bucket each, scattered over the range of 32-bit bucket indexes.
     private static func scatteredSpans(
         _ count: Int
     ) -> (inout SeededGenerator) -> [(offset: Int, length: Int)] {

@@ -11,7 +11,7 @@ package struct ShapeJourney {
     /// The resident bytes of the server without data and files.
     private let idleSize: Int
 
-    /// What does not grow with the data: stacks, the cache of SQLite, and the tables of compression.
+    /// The bytes allowed for memory that does not grow with the data: stacks, SQLite's cache and compression tables.
     private static let fixedSize = 32 << 20
 
     @discardableResult

@@ -91,7 +91,8 @@ struct ShapeReader {
     /// Stores a rule that fires for each series.
     func storeRule() throws {
         var query = "last_over_time(\(shape.selector)[1d])"
-        // Alerts with these labels or values are above the limit on the texts of a group.
+        // With the labels or values of these shapes, the alerts would exceed a rule group's size limit for labels and
+        // annotations. `count by (n)` keeps one small alert for each series.
         if [.histogramSeries, .sharedValues].contains(shape.dimension) {
             query = "count by (n) (\(query))"
         }

@@ -6,7 +6,7 @@ extension ThrowawayPostgres {
     ///
     /// - Parameter settings: As for ``start(settings:on:)``.
     package func startStandby(settings: [String] = []) throws -> ThrowawayPostgres {
-        // After a cut, the standby may need what the primary has written since.
+        // Keep enough WAL for the standby to catch up if it reconnects after `cutOff()`.
         try set("wal_keep_size", to: "256MB")
         return try startCopy(settings: settings, options: ["--write-recovery-conf"])
     }
@@ -54,10 +54,10 @@ extension ThrowawayPostgres {
         return "postgres://\(role)@\(servers.compactMap(\.address).joined(separator: ","))/\(name)"
     }
 
-    /// Makes a base backup of this server, which archives its log.
+    /// Makes a base backup of this server, which must have WAL archiving enabled.
     ///
-    /// - Returns: A function that starts a server from it with lines of `postgresql.auto.conf`, and waits for the end of
-    ///   its recovery.
+    /// - Returns: A function that starts a server from the backup and waits until recovery has finished. Its argument
+    ///   is the content of that server's `postgresql.auto.conf`.
     package func backUp() throws -> (_ configuration: String) throws -> ThrowawayPostgres {
         let folder = try baseBackup(options: [])
         return { configuration in

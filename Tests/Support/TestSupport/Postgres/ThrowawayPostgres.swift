@@ -104,7 +104,7 @@ package final class ThrowawayPostgres: Sendable {
 
     /// Makes a database.
     ///
-    /// - Parameter template: The URL of a database without sessions to copy; nil makes an empty one.
+    /// - Parameter template: The URL of a database to copy, which must have no open sessions; nil makes an empty one.
     /// - Returns: the URL to connect to it as ``role``.
     package func freshDatabase(copying template: String? = nil) throws -> String {
         let number = databaseCount.withLock { count in
@@ -210,7 +210,8 @@ package final class ThrowawayPostgres: Sendable {
                 "--locale=C.UTF-8", "--no-sync", "--no-instructions",
             ])
         )
-        // By default only this machine may connect. The server listens on no other network than that of a test.
+        // By default, PostgreSQL accepts only local connections. Also allow 10.0.0.0/8, which `IsolatedHost` uses. The
+        // server listens only on loopback or on the address of such a host, so no other network can reach it.
         let access = try FileHandle(forWritingTo: URL(fileURLWithPath: data + "/pg_hba.conf"))
         try access.seekToEnd()
         try access.write(contentsOf: Data("host all all 10.0.0.0/8 trust\n".utf8))

@@ -172,7 +172,7 @@ package final class ThrowawayS3: Sendable {
         [
             "env", "-i", "HOME=\(folder)", "PATH=/usr/bin:/bin", "MINIO_ROOT_USER=\(accessKeyID)",
             "MINIO_ROOT_PASSWORD=\(secretAccessKey)",
-            // With a region, it refuses signatures for other ones.
+            // Once its region is set, MinIO refuses requests that are signed for another region.
             "MINIO_SITE_REGION=\(region)",
             // It must talk to nobody but the tests.
             "MINIO_UPDATE=off", "MINIO_CALLHOME_ENABLE=off", "MINIO_BROWSER=off",
