@@ -15,7 +15,10 @@ struct PageCompressor: ~Copyable, @unchecked Sendable {
     static let fastLevel = 1
 
     private typealias Parameter = (name: ZSTD_cParameter, value: Int32)
-    /// The zstd parameters for fast decompression; the second is `ZSTD_c_literalCompressionMode` with `ZSTD_ps_disable`.
+    /// The zstd parameters that make a page fast to decompress.
+    ///
+    /// `ZSTD_c_experimentalParam5` stands for `ZSTD_c_literalCompressionMode`. Its value 2 is `ZSTD_ps_disable`, which
+    /// turns off Huffman coding of literals.
     private static let quickToRead: [Parameter] = [
         (ZSTD_c_minMatch, 7), (ZSTD_c_experimentalParam5, 2),
     ]

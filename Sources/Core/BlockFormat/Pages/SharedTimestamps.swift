@@ -24,8 +24,6 @@ struct SharedTimestamps: @unchecked Sendable {
     private(set) var size = 0
 
     /// The maximum total size of the decoded timestamps, in bytes.
-    ///
-    /// Columns that only one series uses are not kept, because that would save no decoding.
     private static let maximumSize = 8 << 20
     /// The maximum distance between the lowest and the highest column number that the selected series use.
     ///
@@ -56,6 +54,8 @@ struct SharedTimestamps: @unchecked Sendable {
     }
 
     /// Decodes the columns that are used more than once.
+    ///
+    /// Columns that only one series uses are skipped, because caching them would save no decoding.
     ///
     /// A column that cannot be decoded is omitted; the error appears when a series is read.
     ///

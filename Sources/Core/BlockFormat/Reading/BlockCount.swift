@@ -1,10 +1,11 @@
 package import MetricsModel
 
-/// Finds the series in some label pages that match a selector and are present at the end of a time range, for counting.
+/// Finds the matching series that are present at the end of a time range, so that a query can count them.
 ///
-/// It does no IO itself: supply the ``neededPages`` until that property is nil. It builds labels once for each
-/// aggregation group, not for each series. It reads the samples of a series only if the series' summary (see
-/// `docs/design/summaries.md`) is missing or does not show whether the series is present.
+/// One `BlockCount` covers some of a block's label pages. It does no IO itself: supply the ``neededPages`` until that
+/// property is nil. It builds labels once for each aggregation group, not for each series. It reads the samples of a
+/// series only if the series' summary (see `docs/design/summaries.md`) is missing or does not show whether the series
+/// is present.
 package struct BlockCount: Sendable {
     private enum Phase {
         case labels([NeededPage])
@@ -20,7 +21,9 @@ package struct BlockCount: Sendable {
     private var phase: Phase
     /// The matching rows of each table, as indexes within that table.
     private var tables: [(table: LabelTable, rows: [Int])] = []
-    /// The positions of the floats that have to be read to find the age of their series' newest sample.
+    /// The positions of the float samples of each series that has no histograms and no usable summary.
+    ///
+    /// These samples must be read to find the age of the series' newest sample in the range.
     private var floats: [FloatPosition] = []
     private var floatRows: [CountedRow] = []
     private var others: [(series: BlockSeries, group: UInt32)] = []

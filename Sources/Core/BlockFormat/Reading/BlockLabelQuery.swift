@@ -106,7 +106,10 @@ public struct BlockLabelQuery: Sendable {
         if found.insert(text).inserted { size += text.count + 64 }
     }
 
-    /// Computes the result from the directory's list of metrics, which is enough if all series of each metric match.
+    /// Computes the result from the directory's list of metrics, without reading label pages.
+    ///
+    /// That list is enough if the matchers test only the metric name, because then all series of a metric match or none
+    /// does.
     private mutating func answerFromDirectory() {
         for index in plan.metrics {
             let metric = directory.metrics[index]

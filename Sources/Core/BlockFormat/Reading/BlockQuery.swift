@@ -1,6 +1,6 @@
 public import MetricsModel
 
-/// Reads the samples of all series in one block that match.
+/// Reads the samples of all matching series in one block.
 ///
 /// It does no IO itself.
 ///

@@ -7,8 +7,8 @@ extension BlockSamples {
     ///
     /// After an error the columns may be inconsistent and must be discarded.
     ///
-    /// - Parameter started: The series that `floats` belongs to, whose start timestamps are then read as well; nil if
-    ///   no start timestamps are needed.
+    /// - Parameter started: To read start timestamps as well, pass the series that `floats` belongs to. Otherwise pass
+    ///   nil.
     package func summarize(
         _ floats: FloatPosition,
         withStartsOf started: BlockSeries?,

@@ -1,6 +1,6 @@
 public import MetricsModel
 
-/// Reads all series of one block in the block's order, with little of it in memory at a time.
+/// Reads all series of one block in stored order, while holding only a small part of the block in memory.
 ///
 /// It does no IO itself.
 ///
@@ -32,11 +32,12 @@ public struct BlockScan: Sendable {
 
     /// The maximum number of samples whose pages are in memory at a time.
     ///
-    /// A series with more samples exceeds this limit, because a batch always holds at least one whole series.
+    /// The scan reads series in slices, and a slice always holds at least one whole series. A single series may
+    /// therefore exceed this limit.
     private static let samplesPerSlice = 1 << 16
     /// The maximum uncompressed size in bytes of the pages in memory at a time.
     ///
-    /// A single series may exceed this limit, because a batch always holds at least one whole series.
+    /// A single series may exceed this limit, because a slice always holds at least one whole series.
     private static let sliceMaximumSize = 8 << 20
 
     /// - Parameter seed: The seed of the block's tenant.
@@ -183,7 +184,7 @@ public struct BlockScan: Sendable {
     /// The metric name of the current series; nil at the end.
     private var metricName: [UInt8]? { index < series.count ? series[index].metricName : nil }
 
-    /// Chooses the next batch of series from index `start` on, and returns its range and its sample reader.
+    /// Chooses the next slice of series from index `start` on, and returns its range and its sample reader.
     private static func slice(
         of series: [BlockSeries],
         from start: Int,

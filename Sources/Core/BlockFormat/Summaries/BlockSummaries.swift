@@ -183,7 +183,9 @@ package struct BlockSummaries: Sendable {
 }
 
 extension [SummaryTimesPage] {
-    /// The summary times of a row; nil if it has no summary or its page is not in this array, which must be sorted.
+    /// The timestamps of a row's summary; nil if the row has no summary, or if none of these pages covers the row.
+    ///
+    /// The pages must be sorted by row.
     func times(ofRow row: Int) -> SummaryTimes? {
         var (low, high) = (0, count)
         while low < high {

@@ -16,9 +16,10 @@ struct ColumnSummarizer {
         var pairCount = 0
     }
 
-    /// The number of samples in each piece when a run that cannot be omitted as a whole is split into pieces.
+    /// The number of samples in each piece of a run that has been split.
     ///
-    /// Each piece is then omitted if possible.
+    /// If a run of samples cannot be omitted as a whole, the summarizer splits it into pieces and tries to omit each
+    /// piece.
     private static let pieceLength = 128
 
     /// Decodes a value column, appends the samples to keep, and records the runs of other samples in `omitted`.

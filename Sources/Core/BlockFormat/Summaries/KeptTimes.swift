@@ -5,8 +5,8 @@ package final class KeptTimes: Sendable {
     package let needs: SummaryUse.Needs
     /// Whether floats may be omitted.
     ///
-    /// It is false if a series has both floats and histograms, because a series' list of omitted samples can describe
-    /// only one of these two kinds.
+    /// It is false if any selected series has only floats in this block, but has histograms in another block or in an
+    /// ingester. A series' list of omitted samples can describe either floats or histograms, but not both.
     package let omitsFloats: Bool
     /// The time ranges whose samples are kept, ascending by start.
     ///

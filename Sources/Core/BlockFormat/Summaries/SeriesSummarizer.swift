@@ -137,10 +137,10 @@ struct SeriesSummarizer: Sendable {
         }
     }
 
-    /// The time between neighbouring samples that occurs in more than half of all pairs, found by the Boyer-Moore
-    /// majority vote.
+    /// Returns the usual interval between neighbouring samples, in milliseconds.
     ///
-    /// If no interval has such a majority, the result is an arbitrary one of the intervals.
+    /// The Boyer-Moore majority vote finds the interval that makes up more than half of all intervals. If there is no
+    /// such interval, the result is an arbitrary one of the intervals.
     private static func usualInterval(_ timestamps: UnsafeBufferPointer<Int64>) -> Int64 {
         var (candidate, lead) = (Int64(0), 0)
         for index in 1..<timestamps.count {

@@ -96,7 +96,8 @@ public struct SortedBlockBuilder: ~Copyable, Sendable {
         metadata: [MetricMetadata] = []
     ) throws(BlockBuildError) -> EncodedBlock {
         let summary = encoder.summary(seriesCount: seriesCount)
-        // The layout is moved out of `self`, so that appending the last pages does not trigger a copy-on-write.
+        // Move the layout out of `self` by swapping it with an empty one, so that appending the last pages does not
+        // trigger a copy-on-write.
         var pages = BlockLayoutPass(
             symbols: LabelSymbols(names: []),
             version: BlockLayout.version

@@ -20,9 +20,9 @@ extension DeltaColumn {
         try withUnsafeTemporaryAllocation(of: Int64.self, capacity: IntegerFrames.frameCount) {
             (memory) throws(ChunkError) in
             guard let memory = memory.baseAddress else { return false }
-            // `signs` is the bitwise OR of the differences, or of their lower bound for a frame that stays packed. It
-            // is negative if the integers may decrease anywhere. A column without differences starts at -1, because
-            // nothing shows whether it decreases.
+            // `signs` is the bitwise OR of the differences, so it becomes negative if the integers may decrease. A
+            // frame that stays packed contributes its `reference`, which is a lower bound of its differences. If the
+            // column is not delta-encoded, it has no differences to check, so `signs` starts at -1.
             var signs: Int64 = order == .first ? 0 : -1
             var wanted = WantedIntegers(indexes, areSums: order == .first, into: out)
             if order == .first, count > 0 {

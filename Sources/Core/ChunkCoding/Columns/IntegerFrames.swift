@@ -190,7 +190,8 @@ enum IntegerFrames {
             (copy + size).initializeMemory(as: UInt8.self, repeating: 0, count: 8)
             BitPacking.unpack(copy, count: count, above: reference, width: width, into: out)
         }
-        // Up to 1024 bytes are allocated on the stack; only frames with the widest values need more.
+        // The copy needs `size` bytes plus 8 bytes of padding. Up to 1024 bytes are allocated on the stack; only frames
+        // with the widest values need more.
         if size <= 1016 {
             withUnsafeTemporaryAllocation(byteCount: 1024, alignment: 8, unpackCopy)
         } else {

@@ -31,7 +31,8 @@ struct OutlierPlan {
         var width = BitPacking.width(
             holding: UInt64(bitPattern: highest &- lowest)
         )
-        // An exception costs its index and a varint, which has seven bits in each byte.
+        // Estimate the bits that one exception costs: 8 for its index, and about `8 + width + width / 7` for its value.
+        // The value is a varint, which takes whole bytes and stores seven bits in each.
         let exceptionBits = 16 &+ width &+ width / 7
         let plainBits = count &* width
         var bestBits = plainBits
