@@ -11,11 +11,12 @@ import Testing
         var joined = 0
         let report = simulation.run(using: &generator) { joined = $0 }
         #expect(joined == 120)
-        // This is about copies, which go to different zones. Tokens are evenly distributed only within each zone.
+        // Check the copies of series, not the ownership of tokens. Copies go to different zones, and tokens are evenly
+        // distributed only within each zone.
         #expect(report.copies.lowerBound > 0.9 && report.copies.upperBound < 1.1)
         #expect((0.005...0.012).contains(report.movedByJoin), "an even share is 0.0083")
         #expect((0.005...0.012).contains(report.movedByLeave), "an even share is 0.0083")
-        // The third copy goes to a second member of one of the two remaining zones.
+        // While a zone is unhealthy, its third of the copies moves to other ingesters in the two remaining zones.
         #expect((0.32...0.35).contains(report.movedByZone))
         let text = RingSimulationText(simulation, report).text
         #expect(

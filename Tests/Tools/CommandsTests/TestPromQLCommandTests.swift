@@ -5,7 +5,7 @@ import Testing
 @testable import Commands
 
 @Suite struct TestPromQLCommandTests {
-    /// Runs a script that a file has.
+    /// Writes a script to a temporary file, and runs the command on that file.
     private func run(_ bytes: [UInt8]) async throws {
         let path = FileManager.default.temporaryDirectory
             .appendingPathComponent("engram-script-\(UUID().uuidString).test")

@@ -235,7 +235,8 @@ import Testing
         ("http://0.0.0.0:9020", "10.0.0.1:9021", "http://10.0.0.1:9020"),
         ("https://host:9020", "10.0.0.1:9021", "https://host:9020"),
         ("http://127.0.0.1:9020", "127.0.0.1:9021", "http://127.0.0.1:9020"),
-        // Another process may have this address on the machine of the doctor.
+        // A remote ingester's loopback address is not used, because on the doctor's machine it may belong to another
+        // process.
         ("http://127.0.0.1:9020", "10.0.0.1:9021", nil), ("", "10.0.0.1:9021", nil),
     ])
     func `pages are read where the ingester is reached`(http: String, rpc: String, url: String?) {

@@ -4,7 +4,9 @@ import Testing
 @testable import Diagnosis
 
 @Suite struct RingChecksTests {
-    /// Ingesters by zone; the letters of `dead` have sent no heartbeat for five minutes.
+    /// Returns the problems of a ring that has one ingester for each element of `zones`.
+    ///
+    /// The ingesters whose indexes are in `dead` have sent no heartbeat for five minutes.
     private func problems(
         _ zones: [String],
         dead: Set<Int> = [],

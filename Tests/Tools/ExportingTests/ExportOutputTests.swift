@@ -6,7 +6,7 @@ import TextFormats
 @testable import Exporting
 @testable import RemoteReading
 
-/// What the outputs leave on the disk; `IntegrationTests` give their files to Prometheus.
+/// The files that an export writes; `IntegrationTests` checks that Prometheus can read them.
 @Suite final class ExportOutputTests {
     private let folder = FileManager.default.temporaryDirectory.path + "/engram-export-\(UUID())"
     private var path: String { folder + "/out" }

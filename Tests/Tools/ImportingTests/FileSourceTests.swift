@@ -14,7 +14,9 @@ import TextFormats
         var series: [SourceSeries] = []
         var events: [ImportContext.Event] = []
 
-        /// Each float as `name value @seconds`, with ` since seconds`, counted from ``origin``.
+        /// Each float sample as `name value @seconds`, followed by ` since seconds` if it has a start timestamp.
+        ///
+        /// The seconds are counted from ``origin``.
         var samples: [String] {
             series.flatMap { series in
                 series.samples.timestamps.indices.map { index in

@@ -61,7 +61,8 @@ struct ImporterTests {
             var pieces: [SourceSeries] = []
             var expected: [Labels: [Int64: Double]] = [:]
             for number in 0..<300 {
-                // A label before the name makes the order of blocks differ from that of labels.
+                // Blocks sort series by metric name first. `A` sorts before `__name__`, so the order of the label sets
+                // differs from the order in a block.
                 let labels: Labels = [
                     "A": "\(Int.random(in: 0..<5, using: &random))",
                     "__name__": "m\(Int.random(in: 0..<5, using: &random))",
@@ -154,7 +155,7 @@ struct ImporterTests {
                     .future(.anonymous, days: 2, after: ImportRig.now + 600_000),
                 ])
             )
-            // Ingesters still add to the last day.
+            // The block of the last day has only level 1, because ingesters still add blocks to that day.
             #expect(try await rig.blocks().map(\.level) == [2, 2, 1])
         }
     }

@@ -1,4 +1,4 @@
-/// Updates the expected results of Prometheus 3.14 that a later version has changed, if Engram follows it.
+/// Updates the expected results in the scripts of Prometheus 3.14 where Engram follows a later version.
 ///
 /// Only single values are replaced, so the other series of a case are still checked.
 enum SupersededResults {

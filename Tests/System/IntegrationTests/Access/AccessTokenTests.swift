@@ -12,7 +12,9 @@ extension IntegrationTests {
 }
 
 extension IntegrationTests.AccessTokenTests {
-    /// A revoked token is refused everywhere within 10 s; the rest is for a busy machine.
+    /// The time in seconds to wait until every process refuses a revoked token.
+    ///
+    /// Engram promises 10 s. The additional time allows for a busy machine.
     private static let promise = 60.0
 
     /// - Returns: The standard output of `engram tokens`.
@@ -108,7 +110,7 @@ extension IntegrationTests.AccessTokenTests {
         }
 
         #expect(try tokens(["revoke", id(revoked)], store: store).contains("revoked"))
-        // The answers of five processes take a second each.
+        // Each process pauses for a second before it refuses a token, so one check of all five takes up to 5 s.
         try eventually(within: Self.promise, "refusal") { try statuses(revoked) == [401] }
 
         cluster.postgres.stopImmediately()

@@ -91,7 +91,7 @@ extension IntegrationTests.TLSTests {
             "--ring-poll-interval", "300ms",
         ]
         let port = try LoopbackPort.free()
-        // Engram does not take the second form of this address for loopback.
+        // Engram does not recognize the IPv4-mapped form as a loopback address, so `far` acts as another machine.
         let (rpc, far) = ("127.0.0.1:\(port)", "[::ffff:127.0.0.1]:\(port)")
         let ingester = try EngramProcess(
             .ingester,

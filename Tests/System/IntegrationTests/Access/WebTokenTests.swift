@@ -6,7 +6,7 @@ import TestSupport
 import Testing
 
 extension IntegrationTests {
-    /// JSON Web Tokens and mesh identities at a whole server.
+    /// Authentication with JSON Web Tokens and service mesh identities, tested on a running server.
     @Suite struct WebTokenTests {}
 }
 

@@ -4,7 +4,7 @@ import ProcessSupport
 import TestSupport
 import Testing
 
-/// A bucket in MinIO, old days of one tenant, and the commands of the manual.
+/// A fixture for backup tests that has a bucket in MinIO, imports old samples of one tenant, and runs commands.
 struct BackupScene {
     static let tenant = "team.a"
     private static let firstDay: Int64 = 1_620_000_000_000

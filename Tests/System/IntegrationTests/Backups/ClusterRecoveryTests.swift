@@ -6,7 +6,7 @@ import TestSupport
 import Testing
 
 extension IntegrationTests {
-    /// The steps of the manual for a PostgreSQL that is lost, goes back to a time, or moves.
+    /// The manual's procedures for a PostgreSQL database that is lost, restored to a point in time, or moved.
     @Suite(.enabled(if: ThrowawayPostgres.unavailableReason == nil, "PostgreSQL is not installed"))
     struct ClusterRecoveryTests {}
 }
@@ -65,7 +65,8 @@ extension IntegrationTests.ClusterRecoveryTests {
         }
         #expect(try CommandRun.doctor(scene.flags(url)).text.contains("Run engram blocks recover"))
         #expect(try scene.run(["blocks", "recover"], on: url).contains("each tenant's retention"))
-        // Neither the ingester nor the command can know that all blocks are back.
+        // The recorded data losses must be acknowledged by hand, because neither the ingester nor `blocks recover` can
+        // know that all blocks are back.
         for number in try postgres.query(
             "select number from data_losses where cause <> '\(DataLoss.Cause.objectsUnknown.rawValue)'",
             url: url

@@ -12,7 +12,7 @@ extension IntegrationTests {
 }
 
 extension IntegrationTests.SingleBackupTests {
-    /// Runs the command of the manual that begins with some words, with other paths.
+    /// Runs the command in `backup.md` that begins with `words`, with its paths replaced by `backup` and `data`.
     private func run(_ words: String, backup: String, data: String) throws -> CommandRun {
         let line = try #require(
             try BackupScene.lines(of: "backup.md", beginning: words + " /backups").first
@@ -71,7 +71,8 @@ extension IntegrationTests.SingleBackupTests {
         isOver.store(true, ordering: .relaxed)
         try eventually(within: 60, "the last write") { hasEnded.load(ordering: .relaxed) }
         #expect(made.status == 0 && made.text.hasSuffix(", verified\n"), "\(made.text)")
-        // A later log could say that samples are in a block which the copy of the file lacks.
+        // The log must be copied before the database. A newer copy of the log could say that samples were flushed to a
+        // block that the copy of the database lacks.
         let newer = try Command.run([
             "find", backup + "/wal", "-type", "f", "-newer", backup + "/engram.db",
         ])
@@ -99,7 +100,8 @@ extension IntegrationTests.SingleBackupTests {
             [("query", "count_over_time(m[1h])"), ("time", time)]
         ).text
         #expect(answer.contains(#","\#(count)"]"#), "\(answer)")
-        // The samples that were written after the backup have times before it.
+        // Samples that were written after the backup are lost. Their timestamps are earlier than the backup, so this
+        // query has to warn of the loss too.
         #expect(answer.contains("data loss 1") && !answer.contains("data loss 2"), "\(answer)")
         #expect(try engram.send(.get("/prometheus/config/v1/rules/n")).text.contains("kept"))
         #expect(try CommandRun(["tenants", "overrides", "show", "a"] + store).text.contains("77"))
@@ -140,7 +142,8 @@ extension IntegrationTests.SingleBackupTests {
         let list = try restore("new", into: data)
         #expect(list.contains(kept) && !list.contains(revoked), "\(list)")
 
-        // Another database, or an earlier state of this one, lacks tokens that it has never revoked.
+        // A token that the replaced database lacks was not necessarily revoked: that database may be a different one,
+        // or an earlier state of the same one. The restore must keep such tokens.
         for _ in 0..<2 { _ = try create(in: other) }
         #expect(try restore("old", into: other).contains(kept))
         #expect(try restore("new", into: other).contains(revoked))

@@ -30,7 +30,9 @@ extension IntegrationTests.CortexMetricMappingTests {
     private struct Selector: Hashable {
         let text: String
 
-        /// Finds the metric if it has all of these labels, whatever their values are: nothing is broken here.
+        /// A query that finds the metric if it has all labels of the selector, with any values.
+        ///
+        /// The values are ignored because some of them may appear only when something is broken.
         var query: String { text.replacing(/=~?"[^"]*"/, with: "!=\"\"") }
     }
 
@@ -56,7 +58,8 @@ extension IntegrationTests.CortexMetricMappingTests {
         let queries = engram.queries()
         var missing = Set(wanted)
         try eventually(within: 60, "no series of \(missing.map(\.text).sorted())", every: 0.5) {
-            // One of a pair of servers is not elected, and the second series has no name.
+            // Cause two kinds of discarded samples: one of the two HA replicas is not elected, and the second series of
+            // each request has no metric name.
             for replica in ["a", "b"] {
                 var body = WriteRequestEncoder()
                 for name in ["__name__", "nameless"] {
@@ -83,7 +86,7 @@ extension IntegrationTests.CortexMetricMappingTests {
         }
     }
 
-    /// Whether a name fits to one with ellipses.
+    /// Whether `name` matches the abbreviated name `short`, in which an ellipsis stands for any text.
     private static func isMeant(_ name: Substring, by short: Substring) -> Bool {
         let parts = short.split(separator: "…", omittingEmptySubsequences: false)
         guard parts.count > 1 else { return name == short }

@@ -47,7 +47,7 @@ extension IntegrationTests.CurlTests {
         let engram = try SharedServers.engram()
         let folder = try ScratchFolder("curl")
         try folder.write("query=1&x=" + String(repeating: "x", count: 2 << 20), to: "form")
-        // Without permission, curl would wait longer than the whole request may take.
+        // Unless the server sends `100 Continue`, curl waits 60 s before it sends the body, and the request times out.
         let answer = try status(
             [
                 "--expect100-timeout", "60", "-H", "Expect: 100-continue", "-d",

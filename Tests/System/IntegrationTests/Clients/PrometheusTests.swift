@@ -18,7 +18,8 @@ extension IntegrationTests.PrometheusTests {
     func `queries agree with the Prometheus that wrote the data`() throws {
         let single = try EngramProcess.single(keepsPort: true)
         let cluster = try LocalCluster(frontCount: 1)
-        // When it stops, it leaves stale markers, and so does a target that is removed from a job.
+        // This target is stopped later, so Prometheus writes staleness markers for it. Prometheus also writes them for
+        // a target that is removed from a job.
         let mortal = try EngramProcess.single(keepsPort: true)
         let proxy = try TenantProxy(
             tenant: Self.tenant,
@@ -33,8 +34,8 @@ extension IntegrationTests.PrometheusTests {
             receivers: [single.port, proxy.port]
         )
         try prometheus.start()
-        // Counts range queries from the first scrape on. Versions of Prometheus differ in how they extrapolate a counter
-        // that begins within the range.
+        // Send a range query now, so that Prometheus's counter of these requests exists from the first scrape on.
+        // Versions of Prometheus differ in how they extrapolate a counter that begins within the range.
         _ = try prometheus.queries.range("up", Moment.now - 1000...Moment.now, step: 1)
         let subjects = [
             Subject(name: "single", client: single.queries()),
@@ -117,7 +118,7 @@ extension IntegrationTests.PrometheusTests {
         }
     }
 
-    /// Milliseconds; the oldest of the newest samples of targets that run all the time.
+    /// The time in milliseconds up to which all three permanent targets have samples; 0 if one has no recent sample.
     private func newestSample(_ client: QueryClient) throws -> Int64 {
         let now = Moment.now
         let selector = "up{job=~\"prometheus|engram|distributor\"}"

@@ -149,7 +149,7 @@ extension IntegrationTests.TracingTests {
     }
 
     @Test func `a receiver that hangs holds up neither requests nor the stop`() throws {
-        // The system takes the connection and the request, and nobody reads them.
+        // The kernel accepts the connection and buffers the request, but the test never reads from the socket.
         let port = try LoopbackPort.free()
         var listener = pollfd(fd: try LoopbackPort.listen(port), events: Int16(POLLIN), revents: 0)
         defer { close(listener.fd) }

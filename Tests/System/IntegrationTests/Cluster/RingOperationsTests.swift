@@ -30,7 +30,7 @@ extension IntegrationTests.RingOperationsTests {
         try load.check("one is read-only")
         #expect(try ingester.stop() == 0)
         try ingester.launch()
-        // Other processes may still show it as it was before it left.
+        // Check the store first, because other processes may still show the ingester's state from before the restart.
         try eventually(within: 60, "read-only ingester in the store") {
             try Self.ring(cluster).text.contains("READONLY")
         }
@@ -85,7 +85,7 @@ extension IntegrationTests.RingOperationsTests {
             try Self.ring(cluster, timeout).text.contains("ingester-b is dead and kept")
         }
         #expect(try forget(["--replication-factor", "3"] + timeout).status == 1)
-        // The ring knows the factor better than the flag.
+        // The replication factor that is recorded in the ring takes precedence over the flag.
         #expect(
             try !forget(["--replication-factor", "1"] + timeout).text.contains(
                 "replicationFactor 1"

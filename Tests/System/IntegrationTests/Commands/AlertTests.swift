@@ -53,7 +53,7 @@ extension IntegrationTests.AlertTests {
         let write = HTTPRequest.push(body).tenant(Self.tenant)
         #expect(try cluster.send(write).status == 204)
 
-        // One query at a time is too few for these.
+        // Queriers run one query at a time here, so the queries of these six clients have to wait.
         let stop = StopFlag()
         defer { stop.set() }
         let queries = cluster.queriers[0].queries(tenant: Self.tenant)
@@ -67,7 +67,8 @@ extension IntegrationTests.AlertTests {
             // A write waits for two of three ingesters.
             for ingester in cluster.ingesters[1...] { ingester.pause() }
             let slow = Background { try HTTPConnection.send(write, port: port).status }
-            // This is how slow the write is; a longer pause raises the alert too.
+            // The write is delayed for as long as this sleep lasts. Sleeping longer does no harm: the alert still
+            // fires.
             sleepSeconds(3)
             for ingester in cluster.ingesters[1...] { ingester.resume() }
             _ = try slow.join()
@@ -104,7 +105,7 @@ extension IntegrationTests.AlertTests {
             "max_connections=24", "archive_mode=on", "archive_command=false",
         ])
         let storeURL = try postgres.freshDatabase()
-        // May use the connections that are reserved.
+        // The superuser may use PostgreSQL's reserved connections.
         let superuserURL = storeURL.replacing("//engram@", with: "//postgres@")
         try Self.setClockBack(of: postgres, storeURL)
         let exporter = try PostgresExporter(superuserURL)
@@ -155,7 +156,7 @@ extension IntegrationTests.AlertTests {
             in: prometheus
         ) {
             count += 1000
-            // In the end there is no memory for them.
+            // Each request has more series, until the ingester runs out of memory for them.
             _ = try engram.send(.push(Self.series(count)))
         }
         try disk.fill()
@@ -188,13 +189,15 @@ extension IntegrationTests.AlertTests {
         )
     }
 
-    /// The rules of a file, whose alerts do not wait and look back only for some scrapes.
+    /// Returns the text of a rule file, changed so that its alerts fire within seconds.
+    ///
+    /// The `for` clauses are removed, and five-minute ranges shrink to five scrape intervals.
     private static func urgentRules(_ name: String) throws -> String {
         let file = Checkout.file("deploy/alerts/\(name).yml")
         return try String(contentsOf: file, encoding: .utf8)
             .replacing(/\n +for: \w+/, with: "")
             .replacing("[5m]", with: "[\(5 * PrometheusProcess.scrapeInterval)s]")
-            // What takes hours takes seconds here.
+            // Shorten the thresholds from hours or minutes to seconds.
             .replacing(#/ > (4|6) \* 3600/#) { " > \($0.1)" }
             .replacing(" > 900", with: " > 9")
     }

@@ -48,7 +48,7 @@ extension IntegrationTests.CompareTests {
         var other = WriteRequestEncoder()
         other.add(["__name__": "up", "job": "other"], timestamp: wanted - 1, value: 1)
         #expect(try engram.send(.push(other)).status == 204)
-        // These are what the server was asked last.
+        // Without `--queries`, the command compares recent queries of the first server, so run one that differs.
         _ = try engram.queries().instant("count(up)", at: wanted)
         let different = try CommandRun(servers)
         #expect(different.status == 1)

@@ -59,7 +59,8 @@ extension IntegrationTests.DemoTests {
             "\(budgets[1].text)"
         )
         #expect(try workloads(#"{__name__=~"istio.*", mesh_id!="made-up"}"#).isEmpty)
-        // Neither the sparser past nor the beginning of the incident disturbs a graph.
+        // The rate must be smooth, although older samples are further apart and the demo's incident begins in this
+        // range.
         let hours = ready - 17_000_000...ready
         let total = #"sum(rate(istio_requests_total{destination_workload="catalog"}[5m]))"#
         let rates = try client.range(total, hours, step: 20).flatMap { $0.values ?? [] }.compactMap
@@ -104,7 +105,7 @@ extension IntegrationTests.DemoTests {
         #expect(log.contains("made up") && !log.contains("Refused"), "\(log)")
     }
 
-    /// Every panel has series, and the failures of the demo's incident are those of its alert.
+    /// Checks that every panel has series, and that the panel "Failures" shows the error ratio of the demo's incident.
     private func checkMeshDashboard(with client: QueryClient, at time: Int64) throws {
         struct Dashboard: Decodable {
             struct Panel: Decodable {

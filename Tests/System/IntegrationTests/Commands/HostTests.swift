@@ -27,7 +27,7 @@ extension IntegrationTests.HostTests {
     @Test func `on one core of several it counts one, and its log has only its own lines`() throws {
         let status = try Command.run(["sh", "-c", "taskset -pc $$"])
         let core = status.split(separator: " ").last?.prefix { $0.isNumber } ?? "0"
-        // Without the right to raise the priority of threads, as without root.
+        // If the test runs as root, drop the capability to raise thread priorities, which an ordinary user lacks too.
         let limited = ["taskset", "-c", String(core), "nice"]
         let engram = try EngramProcess(
             .querier,

@@ -39,7 +39,7 @@ extension IntegrationTests.ReadmeTests {
     ]
 
     @Test func `each block and command is tested, or omitted by name`() {
-        // The text is the diagram.
+        // The block with the language `text` is the diagram.
         #expect(page.blocks.map(\.language) == ["text", "sh", "sh", "json", "yaml"])
         let lines = page.code(in: "sh").flatMap { $0.split(separator: "\n") }
         // Inline code is a command if it has a program and arguments.

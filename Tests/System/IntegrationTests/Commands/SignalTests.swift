@@ -6,7 +6,7 @@ import TestSupport
 import Testing
 
 extension IntegrationTests {
-    /// What operators are told.
+    /// How processes report their state to operators.
     @Suite(
         .tags(.startsClusters),
         .enabled(if: ThrowawayPostgres.unavailableReason == nil, "PostgreSQL is not installed")

@@ -17,7 +17,8 @@ extension IntegrationTests.BucketKillTests {
         var scene = try Scene(product)
         try scene.run("blocks", "sweep")
 
-        // The owner mark, the probe, the upload, the read that verifies it, and the description.
+        // A move makes requests for the owner mark, a probe object, the upload, the read that verifies the upload, and
+        // the block's description.
         try scene.kill("move", atRequests: 1...9)
         try scene.kill("move", whileLocking: "block_pages")
         #expect(try scene.run("blocks", "move").hasPrefix("1 block ("))
@@ -27,7 +28,7 @@ extension IntegrationTests.BucketKillTests {
         try scene.verify()
         let backup = try scene.copyOfDatabase()
 
-        // The look at the bucket, and the read of the block.
+        // The first request checks that the bucket has the block's object, and the second reads the block.
         try scene.kill("move-back", atRequests: 1...2)
         try scene.kill("move-back", whileLocking: "block_pages")
         #expect(try scene.run("blocks", "move-back").hasPrefix("1 block ("))
@@ -39,10 +40,11 @@ extension IntegrationTests.BucketKillTests {
                 == "\(count) objects, \(count - 1) unnamed, 0 removed, 0 missing\n"
         )
 
-        // The backup refers to an object that is no longer referenced, and does not know the newest object.
+        // Switch to the backup. It refers to the block's first object, which the original database no longer uses, and
+        // it does not know the newest object.
         scene.url = backup
         try scene.verify()
-        // The recovery releases that object, and the complete uploads of the killed moves.
+        // The restore releases the newest object, and the complete uploads of the killed moves.
         let uploads = "released_objects where state = 'uploading'"
         let unfinished = try #require(try scene.count(uploads))
         let report = try scene.run("restore")
@@ -55,7 +57,7 @@ extension IntegrationTests.BucketKillTests {
         // The requests are for the owner mark, the last sweep's name, this sweep's name, the listing, and one deletion.
         try scene.kill("sweep", atRequests: 1...6)
         try scene.run("blocks", "sweep")
-        // The incomplete uploads have only now been released.
+        // The incomplete uploads have only now been released, so they are too recent for the sweep to remove.
         #expect(try scene.objectCount() > 1)
         try scene.sql(aging)
         try scene.run("blocks", "sweep")
@@ -148,7 +150,7 @@ private struct Scene {
         program.killNow()
     }
 
-    /// Does not wait until the leases of a killed process have ended.
+    /// Deletes the leases of a killed process instead of waiting for them to expire, and checks the samples.
     private func recover() throws {
         try sql("delete from leases")
         #expect(try run("blocks", "dump") == samples)

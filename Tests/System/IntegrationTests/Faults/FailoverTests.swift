@@ -115,7 +115,7 @@ extension IntegrationTests.FailoverTests {
         try write(2, to: distributor)
         for ingester in ingesters { try ingester.flush() }
         #expect(try sampleCount(in: querier) == 2 * Self.seriesCount)
-        // The first to flush has stored the samples for all.
+        // The first ingester to flush has stored the samples on behalf of all replicas. Kill that ingester.
         ingesters[0].killNow()
         try eventually(within: 60, "progress beyond the flush", every: 0.2) { [time = Moment.now] in
             let progress = try primary.query("select max(progress) from store_terms", url: database)
@@ -143,7 +143,8 @@ extension IntegrationTests.FailoverTests {
         #expect(try standby.query("select count(*) from data_losses", url: current) == "0")
 
         standby.stopImmediately()
-        // Only the ingesters can tell a querier with a new disk that the server which answers is outdated.
+        // Only the outdated former primary answers now. A querier that has lost its disk can learn that this server is
+        // outdated only from the ingesters.
         querier.killNow()
         try querier.loseDisk()
         try FileManager.default.removeItem(atPath: querier.folder.file("log"))
@@ -177,7 +178,8 @@ extension IntegrationTests.FailoverTests {
         try distributor.launch()
         try awaitLog("but this process knows of timeline 2", in: distributor)
 
-        // Taken as a restored backup, the former primary keeps the ingesters that have refused it so far.
+        // The ingesters refuse the former primary, so their heartbeats there are old. When `engram restore` accepts
+        // that server as a restored backup, it must still keep these ingesters on the ring.
         for ingester in ingesters {
             try FileManager.default.removeItem(atPath: ingester.folder.file("log"))
             try ingester.launch()

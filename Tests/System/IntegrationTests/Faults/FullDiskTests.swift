@@ -82,9 +82,10 @@ extension IntegrationTests.FullDiskTests {
         try load.check("with room again")
     }
 
-    /// Makes the log begin a segment for which there is no room; repeat it until the log has failed.
+    /// Makes the log begin a segment for which there is no room; callers repeat this until the log has failed.
     ///
-    /// The old segment frees the room that it had reserved. Unless that is taken too, the log recovers within a second.
+    /// The flush frees the space that the old segment had reserved. The disk is therefore filled a second time, or else
+    /// the log would recover within a second.
     private func breakLog(of process: EngramProcess, on disk: SmallDisk) throws {
         try disk.fill()
         _ = try process.send(.post("/ingester/flush"))

@@ -17,7 +17,7 @@ extension IntegrationTests {
 
 extension IntegrationTests.HostFaultTests {
     private static let tenant = "hosts"
-    /// A gap is closed no sooner than a write times out.
+    /// Flags that shorten the write timeout, because an ingester waits at least that long before it closes a log gap.
     private static let quickGaps = ["--distributor-push-timeout", "1s"]
 
     @Test func `an ingester at the address of a dead one does not count as two`() throws {
@@ -47,7 +47,7 @@ extension IntegrationTests.HostFaultTests {
         a.killNow()
         try Self.write(cluster)
         try a.start()
-        // Only this one will have the sample.
+        // Only `b` and `c` have the sample. Once `b` has lost its disk, the only copy is on `c`, which is down.
         c.killNow()
         b.killNow()
         try b.loseDisk()
@@ -178,7 +178,9 @@ extension IntegrationTests.HostFaultTests {
         }
     }
 
-    /// A copy of a file or folder of a process, which is killed for each step and started again.
+    /// A copy of a file or folder of a process.
+    ///
+    /// The process is killed and restarted both to take the copy and to restore it.
     private struct Snapshot {
         let process: EngramProcess
         let path: String
@@ -215,7 +217,8 @@ extension IntegrationTests.HostFaultTests {
             "\(answer.text)"
         )
         let queries = querier.queries(tenant: tenant)
-        // A sender's backlog may have been among the lost samples.
+        // Queries of earlier times warn too, because the lost writes may have carried a client's backlog of old
+        // samples.
         let earlier = [("query", "host_samples offset 1h")]
         #expect(try queries.get("/api/v1/query", earlier).text.contains("data loss 1"))
         #expect(try queries.get("/api/v1/query_exemplars", earlier).text.contains("data loss 1"))

@@ -26,7 +26,7 @@ extension IntegrationTests.ConnectionLimitTests {
         let waiting = try HTTPConnection(port: engram.port)
         try waiting.write(Array("GET /live HTTP/1.1\r\nHost: localhost\r\n\r\n".utf8))
         try eventually(within: 30, "the limit is reached") {
-            // A silent connection would be closed.
+            // Keep using `known`, because the server would close it if it were idle.
             try known.send(.get("/live")).isSuccess
                 && engram.wholeLog.contains("connections=\(limit)")
         }

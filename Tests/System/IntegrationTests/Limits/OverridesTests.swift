@@ -14,9 +14,9 @@ extension IntegrationTests {
 extension IntegrationTests.OverridesTests {
     private static let path = "/api/v1/user-overrides"
     private static let shownVersion = "engram_overrides_store_version"
-    /// Processes read changed limits at least every 10 s.
+    /// The time in seconds to wait until all processes apply changed limits.
     ///
-    /// The rest is for a busy machine.
+    /// Processes read changed limits at least every 10 s. The additional time allows for a busy machine.
     private static let promise = 60.0
 
     private func request(_ series: Range<Int>) -> WriteRequestEncoder {

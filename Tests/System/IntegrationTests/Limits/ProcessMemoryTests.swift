@@ -73,7 +73,8 @@ extension IntegrationTests.ProcessMemoryTests {
             if number.isMultiple(of: 2) { try connection.write(upload.bytes) }
             return connection
         }
-        // Without room, this would take the two minutes after which idle connections are closed.
+        // The server has to close stalled connections to make room. Otherwise this request would wait two minutes,
+        // until the idle connections time out.
         #expect(try engram.send(.get("/live")).status == 200)
         extendLifetime(stalled)
     }

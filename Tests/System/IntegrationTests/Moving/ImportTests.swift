@@ -232,7 +232,9 @@ extension IntegrationTests.ImportTests {
         )
     }
 
-    /// A server on SQLite notices blocks of other processes a moment later.
+    /// Waits until the server returns exactly the samples of the blocks.
+    ///
+    /// A server on SQLite needs a moment to notice blocks that other processes have written.
     private func expect(_ blocks: ReferenceBlocks, in client: QueryClient) throws {
         var differences: [[String: String]] = []
         try eventually(within: 60, "equal samples of \(blocks.path) in \(differences)") {

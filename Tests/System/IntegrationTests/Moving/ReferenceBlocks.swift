@@ -4,7 +4,7 @@ import TestSupport
 
 /// A folder of blocks that a real Prometheus wrote, with the samples that it finds in them.
 struct ReferenceBlocks {
-    /// By labels: times with the value of a float, or with the count and sum of a histogram.
+    /// The samples of each label set as text: a time with either a float value or the count and sum of a histogram.
     typealias Samples = [[String: String]: [String]]
 
     let path: String
@@ -63,7 +63,7 @@ struct ReferenceBlocks {
         return samples
     }
 
-    /// The labels of the series in which other samples differ.
+    /// Returns the label sets of the series whose samples differ between these blocks and `other`.
     func differences(to other: Samples) -> [[String: String]] {
         Set(samples.keys).union(other.keys).filter { samples[$0] != other[$0] }.map(\.self)
     }

@@ -10,7 +10,7 @@ extension IntegrationTests {
 }
 
 extension IntegrationTests.BackfillTests {
-    /// The second rule comes before the one whose results it reads.
+    /// A rule file in which `ratio` comes before `total`, although it reads the results of `total`.
     private static let rules = """
         groups:
         - name: g
@@ -23,7 +23,7 @@ extension IntegrationTests.BackfillTests {
         """
     private static let minute: Int64 = 60_000
 
-    /// One series all the time, and one that is away for an hour.
+    /// Returns a write request with two series: job `a` has a sample every minute, and job `b` has a gap of an hour.
     private static func load(from start: Int64, minutes: Int64) -> HTTPRequest {
         var request = WriteRequestEncoder()
         let times = (0..<minutes).map { ($0, start + $0 * minute) }
@@ -55,8 +55,8 @@ extension IntegrationTests.BackfillTests {
         for round in 1...2 {
             let run = try CommandRun(command)
             #expect(run.status == 0, "\(run.text)")
-            // All times of the first series. The second one is away after the lookback of 5 minutes, which leaves a
-            // staleness marker.
+            // Job `a` has a result at every step. Job `b` has none in its gap once the 5-minute lookback has passed,
+            // and gets a staleness marker there.
             #expect(run.text.contains("total: samples: 5"), "\(run.text)")
             let written = try client.samples("{__name__=~\"total|ratio\"}", start...now)
             #expect(written.count == 4)
@@ -75,7 +75,7 @@ extension IntegrationTests.BackfillTests {
             let found = before.filter { $0.metric["__name__"] == name }
             #expect(found.map(\.values) == expected.map(\.values), "\(name)")
         }
-        // In the middle of the hour there is nothing, not even from before.
+        // In the gap of job `b`, the staleness marker keeps the query from looking back to an earlier result.
         let middle = start + 68 * Self.minute
         #expect(try client.instant("total{job=\"b\"}", at: middle).isEmpty)
     }
@@ -111,7 +111,8 @@ extension IntegrationTests.BackfillTests {
         #expect(times.count >= 8)
         // The last rule is there only for its warning.
         for (index, expression) in expressions.dropLast().enumerated() {
-            // A sum turns a scalar into a vector, and has the same labels for the rule and for its expression.
+            // Compare sums, because they have no labels that could differ between the rule and its expression. A scalar
+            // cannot be summed, so it is wrapped in `vector` instead.
             let total = expression.hasPrefix("scalar") ? "vector" : "sum"
             for time in times {
                 let stored = try client.instant("sum(r\(index))", at: time)

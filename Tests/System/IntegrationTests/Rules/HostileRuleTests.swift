@@ -37,7 +37,7 @@ extension IntegrationTests.HostileRuleTests {
         try RuleTenant.writeMany(to: engram)
         for number in 0..<8 { try RuleTenant.put("g\(number)", Self.endless, into: engram) }
         try Self.awaitQueries(8, in: engram)
-        // The second one needs a turn on a core.
+        // The second query is evaluated on a worker thread, so it needs a time slice from the scheduler.
         for text in ["1", "count_over_time(vector(1)[1h:1s])"] {
             #expect(try Self.query(text, of: "other", in: engram).contains(#""status":"success""#))
         }

@@ -28,7 +28,7 @@ extension IntegrationTests.RuleTests {
                 zip(samples.timestamps, samples.values).map { Sample(timestamp: $0, value: $1) }
             )
         }
-        // It takes samples of the future.
+        // Write all samples in advance; Prometheus accepts samples with future timestamps.
         #expect(
             try HTTPConnection.send(
                 .push(request.compressed(), path: "/api/v1/write"),
@@ -55,7 +55,8 @@ extension IntegrationTests.RuleTests {
         }
         var alertCount = 0
         for rules in cases {
-            // A reload may interrupt an evaluation, after which the two are not comparable.
+            // A reload may interrupt an evaluation in Prometheus. From then on, its results are not comparable with
+            // Engram's.
             let complete = Set(
                 try Self.points(of: rules.name + "_alerts", in: prometheus).map(\.time)
             )
@@ -121,7 +122,7 @@ extension IntegrationTests.RuleTests {
         }
         var state = GroupState()
         for (time, version) in evaluations {
-            // The tenant sends all the time.
+            // Simulate a tenant whose clients have sent samples right up to each evaluation time.
             var options = EvaluationOptions()
             options.newestSent = time
             state.adapt(to: groups[version])
@@ -168,7 +169,7 @@ extension IntegrationTests.RuleTests {
         )
     }
 
-    /// Sorts by time.
+    /// Formats a sample with its time first, so that sorting the texts sorts the samples by time.
     private static func text(_ labels: Labels, _ time: Int64, _ value: Double) -> String {
         String(format: "%6ld ms: ", time) + "\(labels) \(value)"
     }

@@ -6,7 +6,7 @@ struct RandomRules {
     /// The time between two samples, and between two evaluations, in milliseconds.
     static let step: Int64 = 250
 
-    /// Begins the names of all its metrics, alerts and its group.
+    /// The name of the group, which is also the prefix of the names of all its metrics and alerts.
     let name: String
     private(set) var versions: [[String]] = []
     private(set) var series: [(labels: Labels, samples: SampleColumns)] = []
@@ -87,7 +87,7 @@ struct RandomRules {
         let index = Int.random(in: rules.indices, using: &random)
         switch Int.random(in: 0..<6, using: &random) {
         case 0: rules[index].expression = expression()
-        // Since Prometheus 3, a longer `for` makes a firing alert pending again.
+        // Edits only ever set `for` to 0, because since Prometheus 3 a longer `for` makes a firing alert pending again.
         case 1 where !rules[index].times.isEmpty: rules[index].times = times(for: ["0s"])
         case 2:
             ruleCount += 1

@@ -35,7 +35,7 @@ extension IntegrationTests.DeletionTests {
 
         let answer = try delete([:], engram)
         #expect(answer.status == 204, "\(answer.text)")
-        // Nothing is flushed yet, or not everything: the answer is the same.
+        // The deleted samples are hidden at once, however many of the samples have been flushed so far.
         #expect(try counts(engram) == ["a": 80, "b": 120])
         try eventually(within: 60, "the deletion to be done") {
             try counts(engram) == ["a": 80, "b": 120]

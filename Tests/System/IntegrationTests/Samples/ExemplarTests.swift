@@ -93,7 +93,8 @@ extension IntegrationTests.ExemplarTests {
         try prometheus.start()
         let query = "{__name__=~\"page_.*\"}"
         let begin = Moment.now
-        // The counter and both buckets. Scrapes from before Prometheus began to send do not count.
+        // Wait for exemplars of three series: the counter and both buckets. Scrapes from before Prometheus began to
+        // send do not count.
         try eventually(within: 90, "first exemplars: \(prometheus.log)", every: 0.3) {
             try engram.queries().exemplars(query, begin...Moment.now).count == 3
         }
@@ -105,7 +106,7 @@ extension IntegrationTests.ExemplarTests {
             let found = try engram.queries().exemplars(query, start...end)
             return found.count == 3 && found.allSatisfy { $0.exemplars.count >= 4 }
         }
-        // Exemplars arrive in order, so none up to the end is on its way once later ones are there.
+        // Exemplars arrive in order. Once there are exemplars after `end`, all those up to `end` have arrived.
         try eventually(within: 90, "later exemplars: \(prometheus.log)", every: 0.3) {
             try engram.queries().exemplars(query, (end + 1)...Moment.now).count == 3
         }

@@ -17,8 +17,11 @@ extension IntegrationTests.StartTimestampTests {
     /// From this sample on, the process was restarted.
     private static let restart = 10
 
-    /// Counters of a process that was restarted in the middle, but never fall; the same without starts; a counter and a
-    /// histogram with one sample; and a series with one start for all its samples.
+    /// Returns a write request with series that have start timestamps, and with similar series that have none.
+    ///
+    /// `load_total` is a counter whose process restarts halfway, although its value never falls. The counter
+    /// `new_total` and the histogram `latency` have one sample per series. The series with `kind="created"` has its
+    /// start timestamp on the series instead of on the sample.
     private static func request(at first: Int64) -> SymbolWriter {
         var writer = SymbolWriter()
         let times = (0..<sampleCount).map { first + Int64($0) * step }

@@ -4,7 +4,9 @@ import TestSupport
 import Testing
 
 extension IntegrationTests {
-    /// Responses that fit into the buffers of the loopback, through a proxy and over a network, where they do not.
+    /// Large responses must arrive in full through a proxy and over a network.
+    ///
+    /// A direct loopback connection cannot test this, because such responses fit into its buffers.
     @Suite struct WholeAnswerTests {}
 }
 

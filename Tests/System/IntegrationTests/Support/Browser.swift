@@ -13,7 +13,7 @@ enum Browser {
             "timeout", "60", path, "--headless", "--no-sandbox", "--disable-gpu",
             "--disable-background-networking", "--disable-component-update", "--no-first-run",
             "--user-data-dir=\(profile.path)",
-            // Time of the page, which stands still while it waits for a response.
+            // The budget is in the page's virtual time, which stands still while the page waits for a response.
             "--virtual-time-budget=10000", "--dump-dom", address,
         ])
     }

@@ -25,7 +25,7 @@ final class NginxProcess {
         }
     }
 
-    /// - Parameter directives: Returns those of `http`, with a server that listens on a port.
+    /// - Parameter directives: Returns the contents of the `http` block, with a server that listens on the given port.
     init(http directives: (_ port: Int) -> String) throws {
         guard let path = Command.find("nginx") else {
             throw TestSupportError("nginx is not installed")

@@ -47,7 +47,8 @@ struct PrometheusComparison {
                 Query(expression: "\($0)[\(seconds)s]", start: end, end: end, isExact: true)
             }
             + Self.expressions.map { expression, isExact in
-                // The ranges reach back 11 s, the offset 4 s.
+                // Start late enough for each query to look back: exact queries have offsets of up to 4 s, and the
+                // others have ranges of up to 11 s.
                 let start = first + (end - first) % 1000 + (isExact ? 5000 : 12_000)
                 return Query(
                     expression: expression,
@@ -85,7 +86,7 @@ struct PrometheusComparison {
         ),
     ]
 
-    /// Staleness is only compared if there is any.
+    /// Checks that Prometheus's answers have series that went stale, since otherwise staleness would not be compared.
     func checkThatItShowsStaleness() throws {
         for job in ["mortal", "shrinking"] {
             let gone = try #require(
@@ -147,9 +148,9 @@ struct PrometheusComparison {
         return abs(left - right) <= 1e-12 * max(abs(left), abs(right))
     }
 
-    /// A time at which no sample is, even if whole seconds are added or subtracted.
+    /// Returns a time that coincides with no sample, even if whole seconds are added or subtracted.
     ///
-    /// Ranges include their start in this Prometheus, and exclude it in later versions.
+    /// This keeps samples off the start of a range, which Prometheus 2 includes and later versions exclude.
     private static func quietMoment(_ prometheus: QueryClient, before last: Int64) throws -> Int64 {
         let taken = try prometheus.samples("up", last - 60_000...last + 5_000)
             .flatMap { $0.values ?? [] }.map { $0.timestamp % 1000 }

@@ -1,7 +1,7 @@
 import ProcessSupport
 import TestSupport
 
-/// A YAML example of the manual, which its top-level keys assign to a reader.
+/// A YAML example from the manual, whose top-level keys determine which kind of file it is.
 struct YAMLSnippet {
     let text: String
 
@@ -27,7 +27,7 @@ struct YAMLSnippet {
         return isForeign ? .foreign : .configuration
     }
 
-    /// Has `engram` check a snippet of its own; this starts no server.
+    /// Has `engram` check the snippet, unless the snippet is for another program; this starts no server.
     ///
     /// - Throws: ``TestSupportError`` with the message of `engram`.
     func check() throws {

@@ -58,7 +58,7 @@ struct BucketTimeoutTests {
 
         server.reply(.range, .silence, .range)
         try await client.read()
-        // It has the full time and its retries again.
+        // The bucket has answered, so this read has the full timeout again and retries when the bucket is silent.
         try await client.read()
         #expect(client.clock.waits.count == 2)
     }

@@ -26,7 +26,7 @@ import Testing
         return try TestClient(endpoint: server.endpoint, url: url, change: change)
     }
 
-    /// Bytes without a period that a wrong offset could hide in.
+    /// Returns random bytes that repeat only every 65,537 bytes, so that a read at a wrong offset is noticed.
     private func bytes(_ count: Int) -> [UInt8] {
         var generator = SeededGenerator(seed: 42)
         let piece = (0..<min(count, 65_537)).map { _ in UInt8.random(in: 0...255, using: &generator)

@@ -10,7 +10,7 @@ import Testing
 @Suite(.sideBySide, .timeLimit(.minutes(3)))
 struct OutgoingConnectionTests {
     @Test func `a query ends after its timeout if the server does not answer`() async throws {
-        // The request may arrive in several parts.
+        // The peer uses up one answer for each part of the request that arrives, so it gets several empty answers.
         try await ScriptedPeer().run(Array(repeating: "", count: 9)) { port in
             var query = Query("1", server: try #require(ServerURL("http://127.0.0.1:\(port)")))
             query.timeout = 0.2

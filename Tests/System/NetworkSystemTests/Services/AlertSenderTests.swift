@@ -22,7 +22,7 @@ import Testing
         while !condition() { try await Task.sleep(for: .milliseconds(10)) }
     }
 
-    /// A rule with one alert, and what its evaluations hand over.
+    /// A rule with one alert, whose evaluations return the notifications to send.
     private struct FiringRule {
         private let group: RuleGroup
         private var state = GroupState()
@@ -209,7 +209,7 @@ import Testing
         var settings = try settings(alertmanagers: "http://127.0.0.1:\(server.port)")
         settings.alertmanagerTokenFile = file.path
         var rule = try FiringRule()
-        // As PowerShell writes it, then as an editor does, then not at all.
+        // The token file is first written as PowerShell would write it, then as an editor would, and is then deleted.
         let texts: [Data?] = [
             "\u{FEFF}first\r\n".data(using: .utf16LittleEndian), Data("second\n".utf8), nil,
         ]

@@ -122,7 +122,7 @@ import Testing
 
     /// The time limit of the test is shorter than that of the request.
     @Test func `a receiver that hangs does not hold up the stop`() async throws {
-        // The system takes the connection and the request, and nobody reads them.
+        // The kernel accepts the connection and buffers the request, but the test never reads from the socket.
         let port = try LoopbackPort.free()
         let listener = try LoopbackPort.listen(port)
         defer { close(listener) }

@@ -54,7 +54,7 @@ import Testing
         }
     }
 
-    /// If a server drops a connection that is still being established, the whole process crashes.
+    /// Guards against a crash of the whole process when a server drops a connection that is still being established.
     @Test func `a server can be killed again and again while clients connect`() async throws {
         var settings = Loopback.settings
         settings.shortestReconnectDelay = .milliseconds(1)
@@ -170,8 +170,9 @@ import Testing
         await server.kill()
     }
 
-    /// Repeats a call that fails as long as there is no connection, or one to a server that is about to stop; the suite's
-    /// time limit bounds it.
+    /// Repeats a call while it fails because there is no connection or because the server is about to stop.
+    ///
+    /// Only the suite's time limit bounds the wait.
     private static func untilAnswered(_ call: () async throws -> Void) async throws {
         while true {
             do {

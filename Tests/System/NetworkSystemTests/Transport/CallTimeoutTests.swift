@@ -68,7 +68,7 @@ struct CallTimeoutTests {
         let server = ForeignServer(methods: [.write: { _ in [] }], takesNothing: true)
         try await server.run { address in
             try await Loopback.withClient(of: address, settings: settings) { client in
-                // Larger than the window.
+                // The write is larger than the HTTP/2 flow-control window, so it cannot be sent in full.
                 await #expect(throws: TransportError.self) {
                     try await client.write(.steady(tenant: .anonymous, rows: 20_000))
                 }

@@ -40,7 +40,7 @@ struct SecurityTests {
 
     @Test func `a caller without a certificate is refused`() async throws {
         try await ingester.serve { address in
-            // It trusts the ingester, but has nothing to show: openssl as a client without -cert.
+            // The caller is `openssl` without `-cert`: it trusts the ingester, but presents no certificate of its own.
             let answer = try OpenSSL.connect(address, authority.trustRoots, ["-ign_eof"])
             #expect(answer.contains("certificate required"), "\(answer)")
             try await waitUntil { ingester.refusals.contains { $0.side == .server } }
@@ -328,13 +328,13 @@ private final class Identity: Sendable {
     let issued: TestAuthority.Issued
     let files: IdentityFiles
     let transport: TransportIdentity
-    /// Keeps the files.
+    /// Held only so that the authority's files are not deleted.
     private let authority: TestAuthority
     private let refused = RefusalList()
 
     static var now: Int64 { Int64(Date().timeIntervalSince1970 * 1000) }
 
-    /// - Parameter roots: A file other than that of the authority itself.
+    /// - Parameter roots: The file with the certificates to trust; nil to trust `authority`.
     init(
         _ authority: TestAuthority,
         _ name: String,

@@ -18,7 +18,7 @@ import Testing
         #expect(try FileLock(directory.path + "/lock") != nil)
     }
 
-    /// Each refusal takes five seconds, so all of them wait at the same time.
+    /// Each attempt waits five seconds before it is refused, so the test makes all attempts concurrently.
     @Test func `a log, a cache and a store each have one user at a time`() async throws {
         let directory = try ScratchDirectory()
         let (wal, blocks) = (directory.path + "/wal", directory.path + "/blocks")

@@ -9,7 +9,7 @@ import Testing
 
 @testable import StorageFixtures
 
-/// An import beside a lease that ends by the clock of the store.
+/// An import that has to wait for a lease, which expires in real time by the store's clock.
 @Suite(.sideBySide, .timeLimit(.minutes(3)))
 struct ImportLeaseTests {
     private let up: Labels = ["__name__": "up"]

@@ -15,9 +15,9 @@ import Testing
     )
 )
 struct EncryptedPoolerTests {
-    /// A slow pooler sends records that are larger than the room in libpq's buffer.
+    /// A slow pooler sends TLS records that are larger than the free space in libpq's buffer.
     ///
-    /// libpq then reads a part of the record, and the socket does not announce the rest.
+    /// libpq then reads only a part of the record. The rest has already left the socket, so polling does not report it.
     @Test func `answers behind a pooler with TLS arrive at once, whatever their size`() throws {
         let databaseURL = try ThrowawayPostgres.shared.get().freshDatabase()
         let authority = try TestAuthority()
@@ -44,7 +44,7 @@ struct EncryptedPoolerTests {
                 """,
                 within: .seconds(60)
             )
-            // A connection that waits for the socket to announce the rest uses up all its time.
+            // A connection that polls the socket for the rest of a record would wait for its whole 60 s timeout.
             #expect(ContinuousClock.now - start < .seconds(50))
         }
     }

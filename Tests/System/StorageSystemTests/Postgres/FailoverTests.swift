@@ -126,7 +126,7 @@ struct FailoverTests {
         standby.stopImmediately()
         let position = try #require(running.position.flatMap { ServerPosition("\($0)") })
         let informed = try store(on: [primary, standby], knowing: position)
-        // This one can know it only from an ingester.
+        // This store can learn of the newer timeline only from an ingester, which `learn` simulates.
         let told = try store(on: [primary, standby])
         #expect(await told.survey().silent == [standby].compactMap(\.address))
         told.learn(positionText: "another/origin 0 9")
@@ -139,7 +139,7 @@ struct FailoverTests {
             )
         }
 
-        // An operator decides for the old state.
+        // An operator declares the outdated state of the former primary authoritative.
         let command = try store(on: [primary])
         #expect(try await command.acceptAsRestored() == 0)
         #expect(try await port(running) == primary.port)
@@ -181,7 +181,8 @@ struct FailoverTests {
         for standby in standbys { try standby.cutOff() }
         var numbers: [Int64] = []
         for (index, server) in ([primary] + standbys).enumerated() {
-            // Each skip may put the numbers a second ahead of the clock.
+            // After a failover, the sequences skip to the time in milliseconds, or up to a second beyond it. Wait until
+            // the clock has passed the numbers from the first failover.
             if index > 1 { try await Task.sleep(for: .seconds(2)) }
             if index > 0 { try server.promote() }
             let store = try store(on: [server])

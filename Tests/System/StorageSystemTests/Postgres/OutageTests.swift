@@ -11,7 +11,7 @@ import Testing
 
 @Suite(.sideBySide, .disabled(if: TestDatabase.isMissing, TestDatabase.skipReason))
 struct OutageTests {
-    /// Expects that a call fails for a cause of its own, and not because it has waited as long as it may.
+    /// Expects a call to fail as unavailable, but not because it timed out while waiting for a free connection.
     private func expectUnavailable(_ call: () async throws -> Void) async {
         let error = await #expect(throws: StoreError.self) { try await call() }
         guard case .unavailable(let cause)? = error, !cause.isEmpty else {
@@ -116,7 +116,8 @@ struct OutageTests {
             while try sessions("state_change > clock_timestamp() - interval '1 s'") != "" {
                 try await Task.sleep(for: .milliseconds(50))
             }
-            // Sessions that are idle for this long count as left behind. A busy server may miss the time, too.
+            // Sessions that are idle for longer than this timeout count as abandoned. A busy server may also exceed the
+            // timeout, so the first call is retried.
             settings.answerTimeout = .seconds(1)
             let next = try PostgresStore(url: database.url, settings: settings)
             let deadline = ContinuousClock.now + .seconds(60)
@@ -146,7 +147,9 @@ struct OutageTests {
         locker.unlock()
     }
 
-    /// Repeats a call that waited too long for its turn; connecting and beginning a transaction count as waiting.
+    /// Repeats a call that timed out while waiting for a free connection.
+    ///
+    /// The time to connect and to begin a transaction counts as part of that wait.
     private static func untilBegun<Value: Sendable>(
         _ call: @Sendable () async throws -> Value
     ) async throws -> Value {

@@ -30,12 +30,12 @@ struct SilentDatabaseTests {
         settings.answerTimeout = .seconds(1)
         settings.connectTimeout = .seconds(2)
         settings.clientName = "ingester-a"
-        // The times in the URL do not count.
+        // The settings above must override these timeouts in the URL.
         let times = "?connect_timeout=60&tcp_user_timeout=60000&keepalives=0"
         postgres = try ThrowawayPostgres.start(on: host)
         url = try postgres.freshDatabase()
         store = try PostgresStore(url: url + times, settings: settings)
-        // A busy server may miss the short times.
+        // Retry, because a busy server may exceed the short timeouts.
         try await eventually { [store] in try await store.migrate() }
     }
 
@@ -43,7 +43,8 @@ struct SilentDatabaseTests {
         async throws
     {
         try host.cutOff()
-        // Before and after the cut is known. One after the other on each connection, these calls would take 75 s.
+        // The first round runs before the store has noticed the outage, and the second round after. If each call waited
+        // for its own timeout, one after the other on each connection, a round would take 75 s.
         for _ in 0..<2 { #expect(await failures(count: 100) < .seconds(30)) }
         try host.connect()
         let members = try await eventually { try await store.members() }
@@ -109,7 +110,7 @@ struct SilentDatabaseTests {
         await store.close()
     }
 
-    /// The time until all of these calls have failed, which are made at once.
+    /// Makes `count` concurrent calls, and returns the time until all of them have failed.
     private func failures(count: Int) async -> Duration {
         let start = ContinuousClock.now
         await withTaskGroup(of: Void.self) { group in

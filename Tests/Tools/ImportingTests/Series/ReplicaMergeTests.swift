@@ -12,7 +12,7 @@ struct ReplicaMergeTests {
         range: TimeRange(start: ImportRig.start, end: ImportRig.start + 100 * interval)
     )
 
-    /// A replica that scrapes a hundred times, except for some.
+    /// Returns the samples of an HA replica for 100 scrapes, without the scrapes whose indexes are in `missing`.
     private func replica(
         at offset: Int64,
         missing: Range<Int64> = 0..<0,
