@@ -24,7 +24,9 @@ enum EventKind: String {
 
     var isInGap: Bool { self == .allInGap || self == .badInGap }
 
-    /// The amounts that one event of this kind adds to a budget.
+    /// The amounts by which one event of this kind changes a budget's event counts.
+    ///
+    /// A ``tested`` event is first counted as bad, so a ``good`` event subtracts one from the bad events.
     var weights: Events {
         switch self {
         case .all, .allInGap: Events(all: 1)

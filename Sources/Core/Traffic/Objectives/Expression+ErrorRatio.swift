@@ -63,9 +63,10 @@ extension Expression {
         return try Parser.parse("((\(self))\(defaults))", features: .all)
     }
 
-    /// Returns an expression that always has a result, with the labels that `self` has during an outage.
+    /// Returns an expression that simulates an outage, that is, a time in which `absent` finds no series.
     ///
-    /// An outage is a time in which `absent` finds no series for its argument.
+    /// Calls of `absent` are replaced by the constant 1 with the labels that they would return. The returned expression
+    /// thus provides the labels for a default value, even while there is no outage.
     ///
     /// - Returns: nil if `self` can also have a result outside an outage.
     private func duringOutage() throws -> Expression? {

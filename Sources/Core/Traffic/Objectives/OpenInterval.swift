@@ -1,8 +1,9 @@
 internal import MetricsModel
 internal import PromQL
 
-/// The part of the last five-minute interval that has elapsed when a ``QueryIndicator`` count ends in the middle of
-/// that interval.
+/// The elapsed part of an incomplete five-minute interval.
+///
+/// The last interval is incomplete if a ``QueryIndicator`` counts events up to a time inside that interval.
 struct OpenInterval {
     /// The times after the start of the interval, and up to the end of the count.
     let span: ClosedRange<Int64>

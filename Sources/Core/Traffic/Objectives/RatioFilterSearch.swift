@@ -59,9 +59,9 @@ struct RatioFilterSearch {
             return isSummed && selectsSeries && !commonConditions.contains(node.condition)
         }
         guard node.isFilter else { return false }
-        // The comparisons listed here keep every valid ratio, and are meant to drop only NaN or infinite results. The
-        // first two cases still report a comparison that filters the amounts in a dividend but not those in the
-        // divisor.
+        // The comparisons listed here keep every valid ratio, and are meant to drop only NaN or infinite results. Even
+        // so, `>= 0` and `> -1` are reported inside a sum or count, and `<= 1` is reported if it compares amounts
+        // instead of ratios. None of the three is reported if the divisor has the same filter.
         switch node.condition {
         case ">= 0", "> -1": return isSummed && !commonConditions.contains(node.condition)
         case "<= 1": return !isShare && !commonConditions.contains(node.condition)

@@ -35,11 +35,13 @@ struct AffectedHours: Sendable {
         return hours != nil
     }
 
-    /// Sets ``toCompare`` to the next hours to compare; returns false if none are left.
+    /// Sets ``toCompare`` to the next hours to compare with a new count; returns false if none are left.
     ///
-    /// The comparison continues until every series that has samples in `span` has had another sample after `start`.
+    /// The hours to compare end once every series with samples in `span` has had its first sample after `start`. The
+    /// events of a gap are recorded in the hour of that sample.
     ///
-    /// - Parameter start: The end of the hours that the round compares in any case.
+    /// - Parameter start: The time at which the search begins. The round compares the hours between `span` and this
+    ///   time anyway.
     mutating func findComparisons(
         after span: ClosedRange<Int64>,
         from start: Int64,

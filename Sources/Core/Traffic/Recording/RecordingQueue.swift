@@ -39,7 +39,8 @@ package struct RecordingQueue: Sendable {
     ///
     /// - Parameter oldBlockAt: When the last block that starts before ``oldTime(at:)`` was stored; 0 if there is none.
     package mutating func update(for wanted: [Recording], oldBlockAt: Int64, at now: Int64) {
-        // If the clock was set back, begin new rounds. The old ones would wait until it reached their time again.
+        // If the clock was set back, begin new rounds. The existing rounds would not run until the clock had caught up
+        // with their `notBefore` times.
         if updatedAt - now >= Self.pause { (rounds, causes) = ([], [:]) }
         (updatedAt, cause.dueHour) = (now, RecordingRound.lastDueHour(at: now))
         if now - oldBlockAt >= Self.pause { cause.oldBlockAt = oldBlockAt }

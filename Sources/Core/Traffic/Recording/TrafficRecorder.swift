@@ -32,8 +32,8 @@ package struct TrafficRecorder: Sendable {
         let counts = try await recording.countSent(slots, reader.storage)
         let known = try await reader.count(slots, reader.storage.memory.part())
         let change = RecordingChange(from: known, to: counts)
-        // Compare the event counts too. An import normally raises the number of samples in an hour, but this check
-        // misses the import if more samples have expired than the import has added.
+        // An import is normally detected because it raises the number of samples in an hour. That number does not rise
+        // if more samples have expired than the import has added, so compare the event counts too.
         let candidates = candidates.map { hour in
             var hour = hour
             if hour.mayHideImport,

@@ -19,7 +19,8 @@ struct Incident: Sendable {
     private static let refusedShare = 0.5
     /// The minimum number of bad requests in an incident.
     ///
-    /// The minimum does not apply to an incident that stands for scattered bad requests in the whole range; see `find`.
+    /// There is one exception: if the bad requests are scattered, `find` may report the whole range as one incident,
+    /// however few they are.
     private static let fewestEvents = 5.0
 
     let kind: Kind

@@ -127,9 +127,9 @@ struct Mesh: Sendable {
     /// Returns the other flows to the same destination as `party`, if `party` is a host or a workload in an unknown
     /// cluster.
     ///
-    /// Such a party may have only failed requests, because a request that reaches a workload normally names that
-    /// workload and its cluster. The returned flows hold the remaining requests to the same host or workload. Without
-    /// these flows, the party would then show as 100 % failed.
+    /// A request that reaches a workload is normally reported with that workload and its cluster. A host, or a workload
+    /// in an unknown cluster, may therefore be left with only the requests that failed to arrive. The returned flows
+    /// hold the requests that did arrive, and keep the party from showing as 100 % failed.
     func peers(of party: Party) -> [CountedFlow] {
         if party.kind == .service { return served[ByteString(party.name)] ?? [] }
         guard party.cluster == Party.unknownCluster else { return [] }

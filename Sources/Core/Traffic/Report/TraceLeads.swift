@@ -89,8 +89,8 @@ struct TraceLeads {
                         Found(exemplar: $0, seconds: $0.value / metric.unit, flow: flow)
                     }
                     found += own
-                    // Reduce the list only when it is long, because `chosen` also goes through the exemplars that it
-                    // has kept before.
+                    // Reduce the list to save memory, but only when it is long. Each call of `chosen` processes the
+                    // whole list, so a call for every series would be slow.
                     if found.count > 4096 { found = Self.chosen(found, cells) }
                 }
             }

@@ -1,7 +1,9 @@
 internal import MetricsModel
 internal import PromQL
 
-/// Compares the totals of an indicator with its good or bad counters in both directions; see ``CounterPairing``.
+/// Finds the times in which a total lacks its counter of good or bad events, or such a counter lacks its total.
+///
+/// ``CounterPairing`` matches the totals with these counters.
 struct MissingCounters {
     typealias Entry = EventCounting.Entry
 
