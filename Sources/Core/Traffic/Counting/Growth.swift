@@ -17,10 +17,9 @@ struct Growth {
         var point: Point
     }
 
-    /// The value that a counter must exceed before a decrease for a quick return to its old value to count as
-    /// suspicious.
+    /// The value above which it is suspicious if a counter falls and then quickly returns to its old value.
     ///
-    /// A counter with a lower value can plausibly reach that value again within one scrape after a real reset.
+    /// If the old value is lower, the counter can plausibly reach it again within one scrape after a real reset.
     private static let lowestPeak = 20.0
 
     let form: StoredMetric.Form

@@ -26,7 +26,7 @@ struct Lifetime {
     /// The span from the first to the last sample of each run without a long gap; never empty.
     private(set) var runs: [ClosedRange<Int64>] = []
     private(set) var interruptions: [Interruption] = []
-    /// The gaps between two remaining samples from which samples were deleted.
+    /// The gaps that deletions have left, each from the sample before the deleted ones to the sample after them.
     ///
     /// If the deleted samples came before the first remaining sample, the gap runs from the end of the deleted span to
     /// that sample.

@@ -116,8 +116,8 @@ struct SeriesSurvey {
         (self.comparison, missedCutoffs) = (comparison, comparison.missedCutoffs)
         guard var pods = try ReturningPods(among: decided, of: selection.measure, times, in: memory)
         else { return decided }
-        // A gap may have begun before the counted range. Repeat the comparison since then, to learn how many failures
-        // were taken from other reporters.
+        // A gap may have begun before the counted range. Repeat the comparison from the start of the earliest gap, to
+        // learn how many failures were taken from other reporters.
         comparison = ReporterComparison(selection, pods.times, in: memory)
         let repeated = entries.filter {
             pods.callers.contains(ByteString($0.report.flow.caller.name))
@@ -179,7 +179,8 @@ struct SeriesSurvey {
                 growth.replace(gap)
             }
         }
-        // A proxy creates a series with its first event, so a series of failures often begins at the end of a gap.
+        // A proxy creates a series with its first event. If the first failure happens while the target is not scraped,
+        // the series begins only at the end of that gap. Treat that gap like a gap within the series.
         if entry.isFailure, !growth.isBorn, life.firstValue > 0,
             let gap = births.gap(of: target, endingAt: life.start)
         {

@@ -12,9 +12,9 @@ struct TrafficCounter: Sendable {
     static let shortRange = 6 * Slots.hour
     /// The length of an alert's window, and the short lookback for a second attempt if counting such a window fails.
     ///
-    /// Both are in milliseconds. The second attempt needs only the last eight minutes of samples, so alerts usually
-    /// keep working while the store is unavailable. Just after a flush, ingesters may hold as little as
-    /// `ingester.flushDelay`, which is five minutes by default.
+    /// Both are in milliseconds. The second attempt needs only the last eight minutes of samples, which the ingesters
+    /// usually hold, so alerts keep working while the store is unavailable. The exception is the time just after a
+    /// flush, when ingesters may hold only the samples of the last `ingester.flushDelay` (five minutes by default).
     private static let alert = (window: 5 * Slots.minute, lookback: 3 * Slots.minute)
 
     /// Rejects a range if its timestamps could overflow, or if it is so long that counting would be slow even without

@@ -67,8 +67,8 @@ struct UnreadHistory {
                 // Ignore a retention cutoff if the series appears long after the cutoff and has a low first value,
                 // which is typical of a new counter of failures.
                 //
-                // Accept a cutoff that is up to a minute later than the series' first sample. The cutoff advances with
-                // the clock, and may have moved since that sample was read.
+                // A cutoff still counts if it is up to a minute later than the series' first sample. The cutoff
+                // advances with the clock, and may have moved since that sample was read.
                 let expired = cutoffs.filter {
                     lookups[labels] != nil && !start.hasNewTarget && $0 <= start.time + Slots.minute
                         && (start.isBurst || start.time - $0 <= CounterReading.longestPause)

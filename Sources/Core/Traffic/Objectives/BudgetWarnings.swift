@@ -86,8 +86,8 @@ struct BudgetWarnings {
 
     /// The amount by which good events exceed total events, summed over the slots with a clear excess.
     ///
-    /// The result is nil if there is no such slot. The excess causes only a warning, not a correction, because the
-    /// counter of total events may simply have been scraped at another time, and so have these events in another slot.
+    /// The result is nil if there is no such slot. The excess causes only a warning, not a correction. The two counters
+    /// may simply have been scraped at different times, so that the total has the same events in another slot.
     private func excessOfGoodEvents(in budget: Labels) -> Double? {
         let excess = (0..<counts.slots.count).reduce(0.0) { sum, slot in
             let events = counts.events(of: budget, in: counts.slots[slot])

@@ -4,8 +4,8 @@ internal import MetricsModel
 extension Lifetime {
     /// The shortest time in milliseconds for which a series must have been idle to be considered expired.
     ///
-    /// The idle time runs from the last event to the last sample. Senders remove a series only after it has been idle
-    /// for five minutes or more.
+    /// Senders remove a series only after it has been idle for five minutes or more. The measured idle time can be
+    /// shorter than that, because it runs from the last event to the last sample, which comes before the removal.
     private static let shortestExpiry = 4 * Slots.minute
 
     /// The tolerance for the time of a scrape, in milliseconds.
@@ -27,12 +27,11 @@ extension Lifetime {
         return max(isNew ? start : .min, lastChange) > span.upperBound - Self.shortestExpiry
     }
 
-    /// Returns the part of `span` in which scrapes are missing, given that `span` starts at the last scrape before the
-    /// gap.
+    /// Returns the part of `span` that should get a warning about missing samples.
     ///
-    /// The result starts shortly before the first missing scrape, and gets a warning about missing samples. It must not
-    /// reach back into the hour before the missing samples. That hour is not recorded again when the samples arrive, so
-    /// a warning in that hour would never be removed.
+    /// `span` must start at the last scrape before a gap. The result starts later, shortly before the first missing
+    /// scrape, so that the warning does not reach back into the hour before the missing samples. That hour is not
+    /// recorded again when the samples arrive, so a warning in that hour would never be removed.
     func scrapes(in span: ClosedRange<Int64>) -> ClosedRange<Int64> {
         min(span.lowerBound + (interval ?? 0) * 9 / 10, span.upperBound - 1)...span.upperBound
     }

@@ -13,7 +13,8 @@ struct AssumedRetries: Sendable {
     static let unchecked: ByteString =
         "Some failures look like retries and are not counted. They may be those of a pod that could not be scraped, but the metric up could not be read to check this."
 
-    /// For each group of pods, the times at which failures beyond the group's own reports were ignored.
+    /// For each group of pods, the times at which another reporter saw more failures than these pods reported, and the
+    /// extra failures were ignored.
     private var times: [PodGroup: Coverage] = [:]
     /// The longest scrape interval of the compared reporters, in milliseconds.
     private var interval: Int64 = 0
@@ -21,8 +22,10 @@ struct AssumedRetries: Sendable {
     /// The times at which the failures of any caller were ignored.
     var allTimes: Coverage { times.values.reduce(into: Coverage()) { $0.add($1) } }
 
+    /// Records that failures were ignored at the times `ignored`.
+    ///
     /// - Parameters:
-    ///   - pods: The pods whose reports were preferred to the ignored failures.
+    ///   - pods: The pods of the preferred reporters, which did not report the ignored failures.
     ///   - interval: The longest scrape interval of the edge's reporters, in milliseconds.
     mutating func add(
         _ ignored: Coverage,
@@ -98,9 +101,10 @@ struct AssumedRetries: Sendable {
         }
     }
 
-    /// The spans in which an `up` series stays at 0 for longer than it does when a pod starts or ends.
+    /// The spans in which an `up` series stays at 0.
     ///
-    /// A span includes the samples that a summary has omitted after a 0, because these may be 0 too.
+    /// Short spans are left out, because `up` is also briefly 0 when a pod starts or ends. A span includes the samples
+    /// that a summary has omitted after a 0, because these may be 0 too.
     private static func outages(in reading: CounterReading) -> [ClosedRange<Int64>] {
         var spans = Coverage()
         let points = reading.points

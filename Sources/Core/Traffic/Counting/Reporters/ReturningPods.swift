@@ -1,11 +1,12 @@
 internal import MetricsModel
 internal import PromQL
 
-/// The pods that are scraped again after a long gap, which a less preferred reporter has filled.
+/// Finds the failures that are still uncounted when a pod is scraped again after a long gap.
 ///
-/// The increase of a pod's counters across such a gap is left out, so that no request counts twice. But the other
-/// reporter's failures can look like retries, and some failures never reach that reporter. The pod's own counters show
-/// the true number, so the failures that are still missing count at the scrape that ends the gap.
+/// During the gap, the pod's requests are taken from a less preferred reporter. The increase of the pod's own counters
+/// across the gap is therefore left out, so that no request counts twice. This can lose failures: some never reach the
+/// less preferred reporter, and others are ignored because they look like retries. The pod's own counters show the true
+/// number of failures, so the missing ones are added at the scrape that ends the gap.
 struct ReturningPods {
     typealias Member = ReporterComparison.Member
 
@@ -16,7 +17,9 @@ struct ReturningPods {
         let span: ClosedRange<Int64>
     }
 
-    /// The series that are settled together; client errors and failures are kept apart.
+    /// Identifies the series whose missing failures are computed together: those with the same edge and outcome.
+    ///
+    /// The outcome keeps client errors apart from failures.
     private struct Group: Hashable {
         var edge: Labels
         let outcome: Flow.Outcome
@@ -28,7 +31,8 @@ struct ReturningPods {
 
     /// A time span that covers gaps whose cells overlap or touch, and the failures in that span.
     ///
-    /// Such gaps are settled together, because a comparison spreads the failures that it adds over a whole cell.
+    /// The missing failures of these gaps are computed together, because ``ReporterComparison`` spreads the failures
+    /// that it takes from another reporter over a whole cell.
     private struct Period {
         let span: ClosedRange<Int64>
         /// The failures that the pods report at the ends of their gaps.
@@ -113,7 +117,8 @@ struct ReturningPods {
                 return replacements[key] ?? []
             }
             var periods = try periods(of: gaps, until: range.upperBound, members, others, check)
-            // The count of an earlier range has already settled the gaps that end before this range.
+            // If a gap ends before this range, the count of an earlier range has already added its missing failures.
+            // Subtract the failures of those gaps, so that they are not added again.
             let settled = gaps.filter { $0.span.upperBound <= range.lowerBound }
             for earlier in try self.periods(
                 of: settled,
@@ -193,7 +198,7 @@ struct ReturningPods {
         return increases
     }
 
-    /// Calls `body` with the end time of a cell and events that count in that cell.
+    /// Calls `body` for each step of `member`, with the end time of the step's cell and the step's counted events.
     private mutating func forEachCell(of member: Member, _ body: (Int64, Double) -> Void) throws {
         try reading.readTotal(of: member.entry.instrument, within: times.samples)
         _ = member.growth.forEachStep(of: reading, in: times.cells) { cell, step in

@@ -90,9 +90,9 @@ struct BucketPairing {
 
     /// Limits the times in which the `excluded` totals are counted.
     ///
-    /// An excluded total needs no bucket, because the bucket selector does not match its labels. An example is the
-    /// total of failed requests. While no bucket has samples, the other totals are left out of the count. The excluded
-    /// totals are then left out too, because otherwise their events would be the only ones counted.
+    /// A total is excluded if the bucket selector does not match its labels, so that it needs no bucket. An example is
+    /// the total of failed requests. The totals that do need a bucket are not counted while no bucket has samples. The
+    /// excluded totals must not be counted at those times either, or their events would be the only ones counted.
     ///
     /// - Parameters:
     ///   - leftOut: The times in which other totals do not count.
