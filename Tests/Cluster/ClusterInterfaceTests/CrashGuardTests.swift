@@ -16,7 +16,9 @@ import Testing
             )
         }
 
-        /// Starts a process that dies during some work.
+        /// Simulates a process that dies while it runs the work called `name`.
+        ///
+        /// The work itself succeeds. The file is then reset to the content that it had while the work was running.
         func die(during name: String) async throws {
             let left = try await start().run(name) { file.withLock { $0 } }
             file.withLock { $0 = left }

@@ -37,9 +37,10 @@ import Testing
         (true, { $0.length.first = 2 * hour }), (false, { $0.length.first = 4 * hour }),
         (false, { $0.length.second = 2 * hour }),
         (true, { $0.step.second = 60_000 }), (false, { $0.step.first = 60_001 }),
-        // Samples of the last four hours; samples of the last two hours.
+        // `ages.first` is the maximum age of the samples that a query reads. This query reads samples that are up to
+        // three hours old.
         (true, { $0.ages.first = 4 * hour }), (false, { $0.ages.first = 2 * hour }),
-        // Only samples that are older than an hour.
+        // `ages.second` is the minimum age. The rule does not match, because the query also reads the last hour.
         (false, { $0.ages.second = hour }),
     ]
 

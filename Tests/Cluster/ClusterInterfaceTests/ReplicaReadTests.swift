@@ -9,17 +9,20 @@ import Synchronization
 import TestSupport
 import Testing
 
-/// Compares reads that use digests from real ingesters with reads in which every ingester sends all series.
+/// Checks that reads which compare the digests of replicas give the same results as reads of all series from every
+/// replica.
+///
+/// The tests use real ingesters.
 @Suite(.timeLimit(.minutes(3))) struct ReplicaReadTests {
     private static let now = SmallCluster.now
 
-    /// Counts the series that an ingester sends.
+    /// A client that counts the series that its ingester sends, and can simulate faults of that ingester.
     private final class Watched: ForwardingIngesterClient {
         enum Way {
             case well
-            /// It behaves like an ingester of an earlier version.
+            /// The ingester does not support ``ReplicaRead``, like an ingester of an earlier version.
             case plain
-            /// It sends digests, but no series.
+            /// The ingester sends digests, but hangs when it is asked for the samples themselves.
             case hanging
             case failingLater
         }
@@ -97,7 +100,7 @@ import Testing
     /// Writes 200 series, a sample every 2 s.
     ///
     /// - Parameters:
-    ///   - disagrees: Whether each ingester gets other values.
+    ///   - disagrees: Whether the ingesters get different values for the same series and timestamp.
     ///   - skips: Whether an ingester misses a sample of a series.
     private static func write(
         to cluster: SmallCluster,
@@ -107,7 +110,7 @@ import Testing
     ) async throws {
         for (number, ingester) in cluster.ingesters.enumerated() {
             var batch = WriteBatch(tenant: .anonymous)
-            // Each replica gets to know the series in another order.
+            // Write the series to each replica in a different order.
             for series in (0..<200).map({ ($0 + 70 * number) % 200 }) {
                 let kept = scrapes.filter { !skips(number, series, $0) }
                 guard !kept.isEmpty else { continue }
@@ -142,7 +145,7 @@ import Testing
             features: .standard
         )
         let value = try await querier.query(request).value
-        // Reflection would take longer than the query.
+        // Format a vector by hand, because its default description uses reflection, which is slower than the query.
         guard case .vector(let elements) = value else { return "\(value)" }
         return elements.map { "\($0.labels) \($0.timestamp) \($0.value.float ?? .nan)" }.joined(
             separator: "\n"
@@ -178,13 +181,14 @@ import Testing
         rarity: UInt64
     ) async throws {
         var settings = IngestionSettings()
-        // So that some series take several pieces.
+        // Use a small piece size, so that the ingesters stream their responses in several pieces.
         settings.pieceSize = rarity == Effort.quick(3, thorough: 40) ? 100 : 8000
         try await SmallCluster.run(way, settings: settings) { cluster in
             try await Self.write(to: cluster) { ingester, series, scrape in
                 var random = SeededGenerator(seed: UInt64(series) * 100 + rarity)
                 guard random.next() % rarity == 0 else { return false }
-                // Two ingesters with equally many samples, one that lags, or one that has nothing.
+                // The replicas of this series differ in one of three ways: each misses a different sample, so that
+                // their sample counts are equal; one misses the newest samples; or one misses the whole series.
                 return [
                     scrape == 5 + ingester, ingester == series % 3 && scrape > 125,
                     ingester == series % 3,
@@ -231,7 +235,7 @@ import Testing
     @Test func `a series that is fetched twice counts once for the limit on samples`() async throws
     {
         try await SmallCluster.run(.inProcess) { cluster in
-            // So few that no replica has closed a chunk.
+            // Write so few samples that no replica closes a chunk.
             try await Self.write(to: cluster, scrapes: 0..<20) { ingester, _, scrape in
                 scrape >= 18 + ingester
             }
@@ -309,7 +313,8 @@ import Testing
                 #expect(try await Self.answer(querier, "sum(m)") == expected)
                 return catalog.reads.withLock { $0 }
             }
-            // The last run of an ingester may have flushed.
+            // An ingester that has just started reports a recent flush, because it may have flushed just before a
+            // restart. So each of the four queries reads the catalog.
             #expect(try await reads() == 4)
             uptime.withLock { $0 = ReplicaRead.flushNoticeTime + 1 }
             #expect(try await reads() == 1)
@@ -319,7 +324,9 @@ import Testing
     }
 }
 
-/// Ends the waits for slow ingesters at once, but never reaches the time limit of a query.
+/// A clock on which sleeps of less than a minute end at once, and longer sleeps never end.
+///
+/// So a querier does not wait for slow ingesters, and a query never times out.
 private struct ImpatientClock: Clock {
     private let skipping = ManualClock(sleep: .skips)
 

@@ -12,7 +12,9 @@ import Querying
 import StorageSchema
 import TestSupport
 
-/// Three ingesters with logs and a store on disk, and a role that calls them in this process or over TLS.
+/// A test cluster of three ingesters, a distributor and a querier.
+///
+/// The logs and the store are on disk. The distributor and the querier call the ingesters directly or over TLS.
 struct SmallCluster: Sendable {
     enum Way: CaseIterable, Sendable {
         case inProcess
@@ -29,7 +31,7 @@ struct SmallCluster: Sendable {
     let writer: any SampleWriter
     let evaluator: any ExpressionEvaluator
 
-    /// Runs the body with a new cluster, and removes it afterwards.
+    /// Creates a cluster, runs `body` with it, and then deletes the files of the cluster.
     ///
     /// - Parameter settings: The settings of the ingesters.
     static func run(
@@ -91,7 +93,7 @@ struct SmallCluster: Sendable {
         )
     }
 
-    /// The floats of an expression's elements.
+    /// Evaluates `expression` at `time`, and returns the float values of all series in the result.
     @discardableResult
     func values(_ expression: String, at time: Int64 = now) async throws -> [Double] {
         try await evaluator.evaluate(expression, of: .anonymous, at: time)

@@ -3,7 +3,7 @@ import Ingestion
 import MetricsModel
 import Testing
 
-/// What ``SampleWriter`` and ``ExpressionEvaluator`` promise, with ingesters in this process and over the network.
+/// Tests the guarantees of ``SampleWriter`` and ``ExpressionEvaluator``, with local and with remote ingesters.
 @Suite(.timeLimit(.minutes(1))) struct TenantAccessTests {
     private static let now = SmallCluster.now
 

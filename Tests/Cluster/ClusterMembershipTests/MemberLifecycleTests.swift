@@ -6,11 +6,11 @@ import TestSupport
 import Testing
 
 @Suite(.timeLimit(.minutes(1))) struct MemberLifecycleTests {
-    /// Records its calls.
+    /// A fake ingester that records the calls that it receives.
     private final class Participant: RingParticipant {
         let log = Mutex<[String]>([])
         let failedFlushes = Mutex(0)
-        /// Called when it begins to serve reads and writes.
+        /// Called when the ingester begins to serve both reads and writes.
         let onServing: @Sendable () -> Void
 
         init(onServing: @escaping @Sendable () -> Void) { self.onServing = onServing }
@@ -109,7 +109,8 @@ import Testing
         #expect(try await lifecycle(participant).run() == .fenced)
         #expect(await !control.leave())
         let log = participant.log.withLock { $0 }
-        // Another heartbeat may fail before the task with the calls ends.
+        // Check the last `serve` entry rather than the last entry of the log, because one more failed heartbeat may be
+        // logged before the lifecycle ends.
         #expect(log.last { $0.hasPrefix("serve") } == "serve false false")
         #expect(!log.contains("flush"))
     }
@@ -121,7 +122,8 @@ import Testing
         let participant = Participant { store.remove("a") }
         let lifecycle = lifecycle(participant)
         let running = Task { try await lifecycle.run() }
-        // An ingester that is told to leave earlier need not register again.
+        // Wait for the second registration before stopping. If the ingester were stopped earlier, it could leave
+        // without registering again.
         try await eventually { store.calls.count { $0.hasPrefix("register") } >= 2 }
         lifecycle.stop()
         let reason = try await running.value

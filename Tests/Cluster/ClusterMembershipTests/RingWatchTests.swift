@@ -40,7 +40,7 @@ import Testing
         let watch = watch()
         #expect(watch.readers().missing.count == 1)
         #expect(watch.readers(of: .anonymous).tolerated == 0)
-        // There are no ingesters to ask yet.
+        // Before the first read, `refresh` does not call the store, because a query has no ingesters to ask yet.
         try await watch.refresh()
         #expect(store.calls.isEmpty)
     }
@@ -119,7 +119,7 @@ import Testing
         }
     }
 
-    /// The members have the samples of an hour, and the third zone joined `minutes` ago.
+    /// Each member holds one hour of unflushed samples, and the third zone joined the ring `minutes` minutes ago.
     @Test(arguments: [30, 90] as [Int64])
     func `a new process knows when the zones changed, also while the store is away`(
         minutes: Int64
@@ -151,7 +151,7 @@ import Testing
         }
         await watch.run()
         #expect(watch.ring.healthyCount == 6)
-        // One of them was lost in the outage.
+        // All members send a heartbeat again, except `ingester-0`, which died during the outage.
         for number in 1..<6 { store.set(Self.member(number)) }
         for _ in 0..<6 {
             clock.advance(by: .seconds(10))
@@ -218,7 +218,8 @@ import Testing
         let watch = watch()
         await watch.run()
         #expect(watch.readers(of: .anonymous).members.count == 6)
-        // Twice twelve reloads of 10 s, and twelve polls of 5 s.
+        // Wait longer than `TenantShards.lag`, the time that all processes may need to learn of a change. It is 300 s:
+        // 2 × 12 reloads of the limits at 10 s each, plus 12 polls of the ring at 5 s each.
         clock.advance(by: .seconds(301))
         await watch.run()
         #expect(watch.readers(of: .anonymous).members.count == 3)
@@ -276,7 +277,8 @@ import Testing
         let displaced = writers(earlier).subtracting(writers(restarted))
         #expect(!displaced.isEmpty)
         for instance in writers(earlier).union(writers(restarted)) {
-            // Distributors get 225 s to follow a change.
+            // Distributors have 225 s to learn that an ingester has left the tenant's shard. After that, the ingester
+            // treats the tenant's writes as stray.
             let isStray = age > 225_000 && displaced.contains(instance)
             let expected: [TenantID] = isStray ? [.anonymous] : []
             #expect(restarted.strayTenants(among: [.anonymous], on: instance) == expected)

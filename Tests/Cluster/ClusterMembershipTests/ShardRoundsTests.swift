@@ -9,7 +9,8 @@ import Testing
         var random = SeededGenerator(seed: seed)
         var (querier, writer) = (ShardRounds(interval: 50), ShardRounds(interval: 50))
         var now = Int64.random(in: 0...200, using: &random)
-        // The querier reads just before the writer's digest is in the store, and then hangs.
+        // The querier compares shard sizes just before the writer announces its own sizes in the store, so the querier
+        // sees no difference. The querier then hangs, and never compares again.
         querier.record(
             "3",
             differs: false,

@@ -5,7 +5,7 @@ import Testing
 @testable import ClusterMembership
 
 @Suite struct StatisticsTests {
-    /// Ingesters that have the same two tenants; one does not answer.
+    /// A directory with two ingesters that have the same tenants, one unreachable ingester and one missing ingester.
     private struct Directory: IngesterDirectory {
         func readers() -> ReadSet {
             ReadSet(
@@ -31,7 +31,7 @@ import Testing
     }
 }
 
-/// Has one series of a small tenant, and four of a large one.
+/// An ingester that reports one series for the tenant `small` and four for the tenant `large`.
 private struct SmallIngester: IngesterClient {
     func statistics(of tenant: TenantID?) async throws -> [TenantStatistics] {
         try [("small", 1), ("large", 4)].map { name, count in

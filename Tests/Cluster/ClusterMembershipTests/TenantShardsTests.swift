@@ -22,7 +22,8 @@ import Testing
         #expect(shards.writtenSize(of: .anonymous) == 6)
     }
 
-    /// Otherwise a distributor that has just started would write to all ingesters, while queries ask only the shard.
+    /// If the first limits were delayed like a change, a new distributor would write to all ingesters, although queries
+    /// ask only the shard.
     @Test func `limits that are read for the first time apply at once`() {
         let isRead = Mutex(false)
         let shards = TenantShards(
@@ -63,7 +64,8 @@ import Testing
         #expect(
             readerCount(since: clock.uptime) == nil && readerCount(since: clock.uptime + 1) == 3
         )
-        // An ordinary change reaches the processes one after the other.
+        // An ordinary change of the limits reaches the processes at different times. So a process that still has the
+        // former shard sizes does not count as having different sizes.
         let former = shards.digest
         limits.replace(overrides: table.overrides)
         #expect(

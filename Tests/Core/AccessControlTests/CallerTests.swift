@@ -8,7 +8,8 @@ import Testing
     }
 
     @Test(arguments: [
-        // The caller's tenants, the named ones, and the result for routes with one tenant and with several.
+        // The columns are: the caller's own tenants, the tenants that the request names, the result on a single-tenant
+        // route, and the result on a multi-tenant route. A result that begins with `!` is a refusal.
         ("a", "", "a", "a"),
         ("a", "a", "a", "a"),
         ("a", "b", "!foreign b", "!foreign b"),

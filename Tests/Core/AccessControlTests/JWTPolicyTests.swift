@@ -6,7 +6,9 @@ import Testing
 
 /// What the claims of a token say about its caller.
 @Suite struct JWTPolicyTests {
-    /// The caller as text: tenants, scopes and values of matchers; or why the token is refused.
+    /// Applies a policy to `claims`, and describes the resulting caller or the reason for the refusal.
+    ///
+    /// A caller is described by its tenants, its scopes and the values of its label matchers.
     private static func result(
         _ claims: String,
         at now: Int64 = 0,
@@ -67,7 +69,7 @@ import Testing
         }
     }
 
-    /// Tokens as identity providers make them, without what does not matter here.
+    /// The arguments are claims in the formats of real identity providers, reduced to those with tenants and scopes.
     @Test(arguments: [
         // Keycloak, with a mapper for groups.
         (

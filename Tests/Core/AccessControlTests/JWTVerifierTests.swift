@@ -4,7 +4,7 @@ import Testing
 
 @testable import AccessControl
 
-/// Whole tokens, as an issuer signs them.
+/// Tests the verification of complete, signed tokens.
 @Suite struct JWTVerifierTests {
     private static let claims = #"{"sub":"ann","exp":100,"tenants":"a","scope":"read"}"#
     private static let now: Int64 = 50_000
@@ -44,11 +44,11 @@ import Testing
         let verifier = try Self.verifier(TestIssuer.keySet(rsa, curve))
         for (header, expected) in [
             (#"{"alg":"RS256","kid":"r"}"#, nil),
-            // Only one key is for this algorithm.
+            // The key ID may be omitted, because the key set has only one key for RS256.
             (#"{"alg":"RS256"}"#, nil),
             (#"{"alg":"RS256","kid":"c"}"#, .unknownKey),
             (#"{"alg":"RS256","kid":"x"}"#, .unknownKey),
-            // The key is only for RS256.
+            // The key `r` is restricted to RS256, so it is not used for other RSA algorithms.
             (#"{"alg":"RS512","kid":"r"}"#, .unknownKey),
             (#"{"alg":"PS256","kid":"r"}"#, .unknownKey),
             (#"{"alg":"ES256","kid":"c"}"#, .wrongSignature),
@@ -123,7 +123,7 @@ import Testing
             (#"{"keys":{}}"#, .noKeys), (#"{"keys":[]}"#, .noUsableKey(count: 0)),
             (#"{"keys":[{"kty":"oct","k":"AAAA","kid":"s"}, 7]}"#, .noUsableKey(count: 2)),
             (#"{"keys":[\#(key.replacing("\"sig\"", with: "\"enc\""))]}"#, .noUsableKey(count: 1)),
-            // Not a point of the curve, and too short for RSA.
+            // The first key is not a point on the curve that it names. The second key is too short for RSA.
             (
                 #"{"keys":[\#(key.replacing("\"P-256\"", with: "\"P-384\"")), "#
                     + #"{"kty":"RSA","n":"AQAB","e":"AQAB"}]}"#, .noUsableKey(count: 2)

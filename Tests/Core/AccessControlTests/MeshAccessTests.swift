@@ -7,12 +7,12 @@ import Testing
     private static let hash = "Hash=" + String(repeating: "0a", count: 32)
 
     @Test(arguments: [
-        // As the sidecar of Istio writes it.
+        // A header in the form that Istio's sidecar writes.
         (
             "By=spiffe://cluster.local/ns/engram/sa/default;\(hash);Subject=\"\";URI=spiffe://c/ns/a/sa/b",
             "spiffe://c/ns/a/sa/b"
         ),
-        // The last proxy counts, whatever the client has sent.
+        // Only the last element counts, because the last proxy added it. Earlier elements may come from the client.
         ("URI=spiffe://c/first,By=spiffe://c/x;URI=spiffe://c/last", "spiffe://c/last"),
         ("URI=spiffe://c/first, By=spiffe://c/x;URI=spiffe://c/last", "spiffe://c/last"),
         ("URI=spiffe://c/first,\(hash)", nil),
@@ -23,7 +23,7 @@ import Testing
         (#"URI="spiffe://c/a"b"#, nil), (#"URI=spiffe://c/a"b""#, nil),
         // Swift would treat U+0600 and the following comma as one character.
         ("URI=spiffe://c/first;X=\u{600},URI=spiffe://c/last", "spiffe://c/last"),
-        // A client opens a quote, so that what the proxy adds becomes a part of its own element.
+        // The client leaves a quote open, so that its own element would swallow the element that the proxy appends.
         (#"URI=spiffe://c/admin;Subject=",\#(hash);Subject="";URI=spiffe://c/a"#, nil),
         (#"URI=spiffe://c/admin;Subject=",\#(hash);URI=spiffe://c/a"#, nil),
     ])
@@ -46,7 +46,7 @@ import Testing
         ("spiffe://c/ns/{tenant}/sa/b {tenant} read", "spiffe://c/ns/x/sa/c", nil),
         ("spiffe://c/ns/{tenant}/* {tenant} read", "spiffe://c/ns//sa/b", nil),
         ("spiffe://c/ns/{tenant}/* {tenant} read", "spiffe://c/ns/../sa/b", nil),
-        // A tenant with this name, not all tenants.
+        // A `*` in the identity gives access to a tenant named `*`, not to all tenants.
         ("spiffe://c/ns/{tenant}/* {tenant} read", "spiffe://c/ns/*/sa/b", "*"),
     ])
     func `a rule maps identities to tenants`(

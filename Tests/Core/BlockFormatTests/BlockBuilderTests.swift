@@ -129,7 +129,7 @@ import Testing
         }
     }
 
-    /// Size of a block of series, one for each list of timestamps.
+    /// Returns the size in bytes of a block that has one series for each list of timestamps.
     private static func size(_ timestamps: [[Int64]]) throws -> Int {
         let fixture = BlockFixture(
             series: timestamps.enumerated().map { index, times in
@@ -154,7 +154,8 @@ import Testing
         let two = try Self.size([lists[0], lists[1]])
         let twelve = try Self.size([lists[0], lists[1]] + Array(repeating: lists[0], count: 10))
         #expect(two - one > 200)
-        // Only a digest of 25 bytes for each series cannot be shared.
+        // The ten additional series share the timestamps of the first series, so each adds little more than its digest
+        // of 25 bytes.
         #expect(twelve - two < 10 * 40)
     }
 

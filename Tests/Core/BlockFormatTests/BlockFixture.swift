@@ -3,7 +3,7 @@ import MetricsModel
 import TestSupport
 import Testing
 
-/// Series for test blocks, and a simple query as a model for the real one.
+/// The series of a test block, with a simple `select` that gives the expected results of block queries.
 struct BlockFixture: Sendable {
     struct Series: Sendable {
         let labels: Labels

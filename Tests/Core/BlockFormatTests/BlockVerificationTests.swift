@@ -98,7 +98,7 @@ import Testing
 
     @Test(arguments: examples)
     func `every flipped byte is found`(example: Example) {
-        // Each time the whole block is read, so a sample of its bytes has to do.
+        // Flip only a subset of the bytes, because each flip requires a verification of the whole block.
         let step = max(1, example.body.count / Effort.quick(60, thorough: 600))
         let flips: [UInt8] = [0x01, 0x80, 0xFF]
         for (number, index) in stride(from: 0, to: example.body.count, by: step).enumerated() {
@@ -113,7 +113,7 @@ import Testing
     @Test(arguments: examples)
     func `a damaged page is reported once, and the rest is still checked`(example: Example) throws {
         var body = example.body
-        // The last page has digests or one of the later sections.
+        // Damage the last page, which belongs to the digests or to a section after them.
         body[body.count - 1] ^= 1
         let verification = Self.verify(body, example)
         #expect(verification.damageCount == 1)

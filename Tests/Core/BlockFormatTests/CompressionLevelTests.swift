@@ -45,7 +45,10 @@ import Testing
         #expect(Double(try #require(totals[9])) > 0.95 * lowest)
     }
 
-    /// Huffman codes save 7 % of random bytes that are capped at 225, and half of those capped at 100.
+    /// The page holds random bytes, in which every value above `cap` is replaced by `cap`.
+    ///
+    /// Huffman coding saves 7 % with a cap of 225, which is too little for the compressor to use it. With a cap of 100,
+    /// it saves half.
     @Test(arguments: [(cap: 225, isCoded: false), (cap: 100, isCoded: true)])
     func `merged pages have Huffman codes only if these save much`(
         cap: Int,
@@ -66,7 +69,7 @@ import Testing
         return ZSTD_compress(&target, target.count, page, page.count, level)
     }
 
-    /// Two hours at 15 s: counters, gauges with decimals, and constant values.
+    /// Builds a two-hour block of counters, gauges with decimals and constant series, with a sample every 15 s.
     private static func block(seriesCount: Int) throws -> EncodedBlock {
         let start: Int64 = 1_767_225_600_000
         var builder = BlockBuilder(range: TimeRange(start: start, end: start + 7_200_000))

@@ -5,7 +5,7 @@ import Testing
 
 @testable import BlockFormat
 
-/// Sections 6 and 7: exemplars and metadata.
+/// Tests the exemplars and the metadata of a block, which are sections 6 and 7 of the format.
 @Suite struct ExemplarBlockTests {
     static let start = BlockFixture.range.start
 

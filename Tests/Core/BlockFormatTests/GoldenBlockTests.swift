@@ -5,7 +5,7 @@ import Testing
 
 @testable import BlockFormat
 
-/// Fixes version 1 of the format: old blocks stay readable, and new ones get the same layout.
+/// Pins version 1 of the format: old blocks stay readable, and new ones get the same layout.
 @Suite struct GoldenBlockTests {
     static let fixture: BlockFixture = {
         let times = (0..<4).map { BlockFixture.range.start + Int64($0) * 15_000 }

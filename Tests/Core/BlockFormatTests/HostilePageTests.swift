@@ -17,7 +17,8 @@ import Testing
         for one in original.labelPages + original.timestampPages + original.valuePages
             + original.digestPages + original.histogramPages + original.startPages
         {
-            // If a page has the same size stored and decompressed, it is not compressed.
+            // The replacement page needs no compression: if the stored size of a page equals its decompressed size, the
+            // reader treats the page as uncompressed.
             let content = one.section == section ? page : Array(block.body[one.range])
             let replaced = BlockPage(
                 section: one.section,
@@ -113,7 +114,8 @@ import Testing
                 }
             }
         }
-        // The fixed-width fields of digests have no invalid values; all other sections do.
+        // Not every change is refused: for example, any value is valid in the fixed-width fields of a digest. But each
+        // section has some fields that can be invalid, so at least one change must be refused.
         #expect(refused > 0)
     }
 
@@ -154,7 +156,7 @@ import Testing
         return header + directory
     }
 
-    /// Fetches like a store: bytes outside of the body are missing.
+    /// Runs a query over `body`; like a store, it returns only the part of each requested range that lies in the body.
     private static func readWhatIsThere(_ directory: BlockDirectory, body: [UInt8]) throws {
         var query = BlockQuery(directory: directory, matchers: [], seed: TenantSeed(.anonymous))
         while !query.need.isEmpty {

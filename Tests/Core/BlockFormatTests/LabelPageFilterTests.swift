@@ -88,7 +88,7 @@ import Testing
         return try builder.finish()
     }
 
-    /// A name with which few rows fill a page.
+    /// Returns a long pod name, so that a few series are enough to fill a label page.
     private static func pod(_ number: Int) -> String {
         "pod-\(number)-with-a-name-as-long-as-those-of-large-deployments-\(number)"
     }

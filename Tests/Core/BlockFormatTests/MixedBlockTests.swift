@@ -82,7 +82,7 @@ import Testing
 
     static let small = fixture(count: 12)
 
-    /// Runs a query to its end, and decodes all series into the same columns.
+    /// Runs a query to its end, and decodes each series, reusing one `SampleColumns` value as the buffer.
     private static func read(
         _ block: EncodedBlock,
         _ matchers: [LabelMatcher] = []

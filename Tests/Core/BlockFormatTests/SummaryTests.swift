@@ -5,12 +5,12 @@ import Testing
 
 @testable import BlockFormat
 
-/// The bytes of summaries; `SummaryQueryTests` compares the answers.
+/// Tests how summaries are stored in a block; `SummaryQueryTests` tests the results of queries that use them.
 @Suite struct SummaryTests {
     private static let hour: Int64 = 3_600_000
     private static let seed = TenantSeed(.anonymous)
 
-    /// Three hours: a counter with a reset and a staleness marker, and a gauge.
+    /// Two series of three hours: a counter that has a reset and a staleness marker, and a gauge.
     private static let series: [(Labels, SampleColumns)] = {
         var times: [Int64] = []
         var (counter, gauge) = ([Double](), [Double]())
@@ -32,7 +32,8 @@ import Testing
         #expect(try Self.build(Self.series).body == golden.body)
         #expect(Self.damage(of: golden) == [])
         let (kept, omitted) = try Self.summary(0, .counter, of: golden)
-        // The first sample and the last minute of each hour, and both sides of the reset.
+        // The indexes of the samples that the summary keeps. For each hour, these are the first sample and the samples
+        // of the last minute. The samples just before and after the counter reset are kept, too.
         let numbers: [Int64] = [
             0, 236, 237, 238, 239, 240, 476, 477, 478, 479, 480, 499, 500, 716, 717, 718, 719,
         ]
@@ -109,7 +110,8 @@ import Testing
                 stride(from: 5, to: 24 * Self.hour, by: number < 120 ? 100_000 : 15_000)
             )
             var values = times.map { _ in Double.random(in: 0...1, using: &random) }
-            // Markers and their neighbours are kept.
+            // Give the first 120 series many staleness markers. A summary has to keep each marker and its neighbours,
+            // so the summaries of these series save few samples.
             for index in stride(from: 0, to: number < 120 ? values.count : 0, by: 12) {
                 values[index] = StaleMarker.value
             }
@@ -163,7 +165,8 @@ import Testing
                 }
             }
         }
-        // Unnoticed damage marks a row as having no summary, overstates a distance, or changes padding bits.
+        // A few changes go unnoticed: those that mark a row as having no summary, that overstate the longest distance
+        // between samples, or that affect only padding bits.
         #expect(noticed > tried * 95 / 100, "\(noticed) of \(tried)")
     }
 
@@ -206,7 +209,7 @@ import Testing
         return selection.series
     }
 
-    /// Empty if the row has none.
+    /// Returns the kept samples and the omitted runs in the summary of a row; both are empty if the row has no summary.
     private static func summary(
         _ row: Int,
         _ fact: SummaryFact,

@@ -15,7 +15,7 @@ import Testing
         return EncodedChunk.encode(timestamps, values.values(count: count, using: &generator))
     }
 
-    /// Decodes other bytes instead of the chunk's own; nil if they are refused.
+    /// Decodes `chunk` with its bytes replaced by `bytes`; returns nil if the decoder refuses them.
     private static func decode(
         _ chunk: EncodedChunk,
         _ bytes: [UInt8]
@@ -31,7 +31,8 @@ import Testing
         do throws(ChunkError) {
             try damaged.decode(maximumCount: 1000, appendingTo: &times, &values)
         } catch {
-            // After an error the arrays must be unchanged.
+            // After an error the arrays must be unchanged. If they have changed, return empty arrays instead of nil, so
+            // that the error does not count as a proper refusal.
             return times == [-1] && values == [-1] ? nil : ([], [])
         }
         return (times, values)

@@ -35,7 +35,9 @@ import Testing
         histograms: HistogramColumns(timestamps: [-1], values: [.staleMarker])
     )
 
-    /// Decodes other bytes instead of the chunk's own; nil if they are refused and the columns are unchanged.
+    /// Decodes `chunk` with its bytes replaced by `bytes`; returns nil if the decoder refuses them.
+    ///
+    /// The test fails if a refusal leaves the output columns changed.
     private static func decode(_ chunk: EncodedChunk, _ bytes: [UInt8]) -> SampleColumns? {
         let damaged = EncodedChunk(
             minTime: chunk.minTime,
@@ -127,7 +129,7 @@ import Testing
     }
 
     @Test func `few bytes cannot announce many elements`() {
-        // 1000 histograms with one layout of one span of 16,384 buckets.
+        // The column announces 1000 histograms that share one bucket layout, which is a single span of 16,384 buckets.
         var column: [UInt8] = [0x10, 1]
         column.appendVarint(999 << 2)
         column.appendVarint(1)

@@ -4,7 +4,7 @@ import Testing
 
 @testable import ChunkCoding
 
-/// Fixes version 1 of the format: old chunks stay readable, and new ones get the same bytes.
+/// Pins version 1 of the format: old chunks stay readable, and new ones get the same bytes.
 @Suite struct GoldenChunkTests {
     /// A named chunk of the golden file.
     struct Entry: Sendable {

@@ -4,7 +4,7 @@ import Testing
 
 @testable import ChunkCoding
 
-/// Fixes the bytes of chunks with start timestamps and with histograms.
+/// Pins the encoding of chunks with start timestamps and of chunks with histograms.
 @Suite struct GoldenKindTests {
     static let times: [Int64] = (0..<6).map { 1_700_000_000_000 + $0 * 15_000 }
 

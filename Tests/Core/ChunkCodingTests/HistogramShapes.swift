@@ -103,7 +103,7 @@ enum HistogramShape: String, CaseIterable, Sendable {
         }
     }
 
-    /// Any histogram that can be stored.
+    /// Returns a random histogram that can be stored.
     static func anything(using generator: inout SeededGenerator) -> Histogram {
         func buckets() -> Histogram.Buckets {
             let indexes = Set(

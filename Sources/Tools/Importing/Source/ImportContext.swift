@@ -23,7 +23,7 @@ package final class ImportContext {
     package let selectors: [[LabelMatcher]]
     /// A folder for temporary files.
     package let temporaryDirectory: String
-    /// The counts of the current day's data that a ``SampleSpill`` has skipped.
+    /// The numbers of samples and exemplars of the current day that a ``SampleSpill`` has dropped.
     var leftOut = ImportCounts()
     private let receive: (Event) -> Void
 

@@ -11,7 +11,7 @@ struct DayState {
     var deletions: [SeriesDeletion] = []
     /// The number of the newest deletion request that is no longer pending.
     ///
-    /// Requests up to this number do not apply to the imported samples.
+    /// The new blocks are published with this number, so requests up to it do not delete the imported samples.
     var deletionsSeen: Int64 = 0
 
     /// How many of the tenant's newest deletion requests are searched to find `deletionsSeen`.

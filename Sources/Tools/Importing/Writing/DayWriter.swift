@@ -201,7 +201,8 @@ struct DayWriter {
 
     /// Returns the exemplars that are not stored yet and lie near `samples` in time.
     ///
-    /// A block can only hold exemplars that are near its samples.
+    /// A block cannot hold an exemplar that lies more than ``BlockExemplars/maximumDistance`` before its first sample
+    /// or after its last one.
     private mutating func newExemplars(
         _ exemplars: [Exemplar],
         known: [Exemplar],

@@ -4,7 +4,7 @@ internal import MetricsModel
 /// Makes the ingesters flush their samples to blocks before an imported day is compared with the store.
 struct LiveSamples {
     private let settings: ImportSettings
-    /// The last flush; its time is in milliseconds since the Unix epoch.
+    /// The tenant that was flushed last, and the time of that flush in milliseconds since the Unix epoch.
     private var last: (tenant: TenantID, time: Int64)?
     /// For the tenant that was flushed last, the time range of each series that remains in a stopped server's log.
     private(set) var logged: [Fingerprint: TimeRange] = [:]

@@ -134,7 +134,9 @@ import Testing
         let chunk = try #require(
             PrometheusChunk.chunks(of: SampleColumns(histograms: samples)).first
         )
-        // Zero threshold 0, schema −53, no spans; then the number of bounds, 5 + 1 thousandths, and a float behind a zero.
+        // The chunk begins with zero threshold 0, schema −53, no spans and the number of bounds. The bound 0.005 is
+        // written as its number of thousandths plus one, which is 6. The bound 0.1234 is not a whole number of
+        // thousandths, so it is written as a zero bit followed by the float.
         var expected = BitWriter(header: [0, 1, 0, 0])
         expected.write(0b1110_111001011, bits: 13)
         expected.write(0b00, bits: 2)
@@ -142,7 +144,7 @@ import Testing
         expected.write(0b10_110, bits: 5)
         expected.write(0, bits: 1)
         expected.write(0.1234)
-        // The time and the three numbers of the sample.
+        // The sample's timestamp, followed by its count, zero count and sum.
         expected.write(0, bits: 1)
         for value in [1.0, 0, 1] { expected.write(value) }
         #expect(chunk.bytes == expected.finish())
