@@ -26,7 +26,7 @@ enum SampleBlocks {
         return NewBlock(record: record, metrics: metrics, body: body)
     }
 
-    /// Different bytes at each position, from a seed.
+    /// Returns `count` pseudorandom bytes that depend only on `seed`.
     static func bytes(count: Int, seed: UInt64) -> [UInt8] {
         var random = SeededGenerator(seed: seed)
         var bytes: [UInt8] = []

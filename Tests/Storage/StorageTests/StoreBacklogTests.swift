@@ -3,7 +3,7 @@ import MetricsModel
 import StorageSchema
 import Testing
 
-/// What operators ask the store.
+/// Tests the figures that the store reports to operators, such as the number of overdue blocks.
 @Suite struct StoreBacklogTests {
     private static let day: Int64 = 86_400_000
 
@@ -20,7 +20,7 @@ import Testing
         return block
     }
 
-    /// Moves all times of a column two days back.
+    /// Sets a time column to two days ago in all rows of a table.
     private func makeOld(
         _ column: String,
         of table: String,
@@ -46,7 +46,7 @@ import Testing
             try await store.publish(block(2, day: 20_000))
             try await store.publish(block(3, day: 20_001))
             try await store.publish(block(4, day: 20_002))
-            // Some late samples beside the merged block of their day.
+            // With this merged block, block 4 counts as late samples, so day 20,002 is never reported as unmerged.
             try await store.publish(block(5, day: 20_002, level: 2))
             #expect(try await store.backlog() == StoreBacklog())
             try await makeOld("created_at", of: "blocks", in: store)

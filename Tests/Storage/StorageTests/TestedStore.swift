@@ -45,10 +45,12 @@ enum StoreKind: String, Sendable, CustomTestStringConvertible {
 
     var testDescription: String { rawValue }
 
-    /// Runs `body` with a place for a store, of which it may open several, and removes the place.
+    /// Runs `body` with a new database, in which it may open several stores.
+    ///
+    /// The folder of an SQLite database is removed afterwards.
     ///
     /// - Parameters:
-    ///   - fromTemplate: Whether a database of PostgreSQL has the schema already, which saves the migrations.
+    ///   - fromTemplate: Whether a PostgreSQL database starts with the schema in place, which saves the migrations.
     ///   - body: The test.
     func withPlace(
         fromTemplate: Bool = false,

@@ -40,7 +40,10 @@ package struct FaultKinds: OptionSet, Sendable, CustomStringConvertible {
     package static let lostDisks = FaultKinds(rawValue: 1 << 14)
     /// The database goes back in time: a standby that is behind is promoted, or a backup is restored.
     package static let goingBack = FaultKinds(rawValue: 1 << 15)
-    /// Operators use differing settings, equal or changed names and old snapshots, and restart during an outage.
+    /// Operators make mistakes.
+    ///
+    /// They start a process with differing settings, give two ingesters the same name, rename an ingester, restore an
+    /// old disk snapshot, or restart processes during a database outage.
     package static let mistakes = FaultKinds(rawValue: 1 << 16)
     /// Senders write a second value for a timestamp.
     package static let secondValues = FaultKinds(rawValue: 1 << 17)

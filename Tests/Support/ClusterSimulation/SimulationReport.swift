@@ -10,7 +10,7 @@ package struct SimulationReport: Sendable {
     package var figures = SimulationFigures()
     /// The cluster and the faults of the run, as text.
     package var scene = ""
-    /// The variables of `make simulate` that repeat the run, each after a space.
+    /// The variables that `make simulate` needs to repeat the run, such as `BUCKET=1`, each preceded by a space.
     var variables = ""
 
     package init(seed: UInt64) { self.seed = seed }
@@ -44,7 +44,7 @@ package struct SimulationFigures: Sendable, Equatable {
     package var faults = 0
     package var blocksStored = 0
     package var merges = 0
-    /// Into the bucket, or back.
+    /// The number of blocks that were moved into the bucket or back into the database.
     package var blocksMoved = 0
     package var steps = 0
     /// How often each check applied.

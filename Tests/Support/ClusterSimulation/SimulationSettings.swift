@@ -19,7 +19,9 @@ package struct SimulationSettings: Sendable {
     /// Whether to keep the whole trace, not only its last lines.
     package var keepsWholeTrace = false
 
-    /// Whether ingesters are restarted and scaled as by Kubernetes, instead of all faults; no request may fail then.
+    /// Whether the run restarts and scales ingesters as Kubernetes does, instead of causing faults.
+    ///
+    /// No request may fail in such a run.
     package var hasRollouts = false
 
     /// Whether blocks move into a bucket, which has faults of its own unless ``faults`` is empty.
@@ -34,7 +36,7 @@ package struct SimulationSettings: Sendable {
 
     /// How long ingesters keep flushed blocks, in seconds.
     static let keptSeconds: Int64 = 150
-    /// This is far longer than in a real cluster, so that flushes happen meanwhile.
+    /// How long queriers cache the catalog; far longer than in a real cluster, so that flushes happen meanwhile.
     static let catalogCacheTime = Duration.seconds(8)
 
     package init() {}
@@ -62,13 +64,13 @@ package struct SimulationSettings: Sendable {
         // There are few tokens, because each process lays out the ring after every change.
         roles.ingester.tokenCount = 16
         roles.ingester.keeping.duration = Self.keptSeconds * 1000
-        // The querier measures the duration of a query in real time, so no query may count as slow.
+        // Zero turns off the slow query log, which measures real time and would differ from run to run.
         roles.querier.slowQuery = .zero
         if hasRules {
             roles.querying.lookbackDelta = RuleWorkload.lookback
         } else {
             roles.querier.catalogCacheTime = Self.catalogCacheTime
-            // Queriers share all but the smallest queries.
+            // This is so low that all but the smallest queries are split among queriers.
             roles.querying.largeQuerySize = 250
         }
         roles.compactor.interval = .seconds(hasBucket ? 25 : 45)
@@ -85,7 +87,8 @@ package struct SimulationSettings: Sendable {
         var settings = MembershipSettings()
         settings.replicationFactor = replicationFactor
         settings.heartbeatTimeout = .seconds(30)
-        // Twelve such intervals are longer than a process is ever cut off from the database.
+        // Every process must learn of a changed shard size within twelve of these intervals. That is 96 s, which is
+        // longer than any partition between a process and the database.
         settings.limitsInterval = .seconds(8)
         if hasRollouts { settings.leaveTimeout = .seconds(300) }
         return settings

@@ -9,7 +9,7 @@ final class BucketClient: ObjectStore, @unchecked Sendable {
     private let process: SimulatedProcess
     private let bucket: SimulatedBucket
     private let isOfMover: Bool
-    /// What ``PlantedBug/uploadNotVerified`` compares in place of the object.
+    /// The last uploaded block; with ``PlantedBug/uploadNotVerified``, reads return it instead of the stored object.
     private var lastUpload: (key: String, bytes: [UInt8])?
 
     /// Small, so that most lists have several pages.
@@ -29,7 +29,8 @@ final class BucketClient: ObjectStore, @unchecked Sendable {
         let simulator = process.simulator
         bucket.checkChange(of: key, by: process)
         var bytes = bytes
-        // Requests carry a checksum, so the bytes are corrupted before sending. A duplicate has the same bytes.
+        // A checksum protects real requests in transit, so corrupt the bytes before sending them. If the network
+        // duplicates the request, both copies carry the same corrupted bytes.
         if isBlock, bucket.hasFaults, simulator.chance.happens(60) {
             bytes[simulator.chance.index(below: bytes.count)] ^= 1
         }

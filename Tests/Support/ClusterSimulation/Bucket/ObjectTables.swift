@@ -1,7 +1,7 @@
 internal import ClusterInterface
 internal import MetricsModel
 
-/// The tables of the bucket; times are by the database's clock.
+/// The database tables that keep track of the bucket's objects; times are by the database's clock.
 struct ObjectTables {
     struct Released {
         enum State { case uploading, retired, marked }

@@ -2,7 +2,7 @@ internal import ClusterInterface
 internal import Compaction
 internal import MetricsModel
 
-/// What must hold of the bucket, besides that queries return all samples.
+/// The checks of the bucket's invariants, which add to the check that queries return all samples.
 extension SimulatedBucket {
     /// How much the clocks of two servers of the database may differ, in microseconds.
     private static let clockTolerance: Int64 = 8_000_000
@@ -34,7 +34,8 @@ extension SimulatedBucket {
     }
 
     func checkChange(of key: String, by process: SimulatedProcess) {
-        // A snapshot cannot know at first that it is a copy.
+        // A database that runs from a disk snapshot cannot know at first that it is a copy. So it is allowed to store
+        // its deletion requests in the bucket as unconfirmed.
         if case .unconfirmed = ObjectKeys.parse(key)?.kind { return }
         if process === bystander { cluster.fail("a copy of the database changes \(key)") }
     }
@@ -55,16 +56,17 @@ extension SimulatedBucket {
 
     /// Runs the cluster until all blocks have moved to the bucket and it has no other objects, or reports a failure.
     func settle() {
-        // A restored database may have been copied while blocks were moved back.
+        // This flag is still set if the database was restored from a copy taken during `engram blocks move-back`.
         cluster.database.objects.isMovedBack = false
         let settings = Self.settings
-        // Late uploads arrive, and the database ends its wait.
+        // Let delayed uploads arrive, and let a restarted database finish its wait for ownership of the bucket.
         cluster.run(forSeconds: 420)
-        // A database that has gone back does not know the objects that were uploaded meanwhile.
+        // A database that was restored to an earlier state does not know the objects that were uploaded after that
+        // state. The recovery deals with these objects.
         if cluster.faults.contains(.goingBack) {
             OperatorShell(cluster.database, in: self).recover(discards: true)
         }
-        // An abandoned upload waits for the keeping time before its release, and again after it.
+        // An abandoned upload is released after `keepingTime`, and is deleted after another `keepingTime`.
         let longest = settings.keepingTime * 2 + settings.sweepInterval * 4 + .seconds(200)
         for _ in 0..<longest.components.seconds / 10 {
             guard cluster.failures.isEmpty, !leftovers.isEmpty else { return }

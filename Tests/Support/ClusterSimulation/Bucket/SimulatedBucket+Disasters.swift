@@ -42,7 +42,8 @@ extension SimulatedBucket {
         let (original, client) = (cluster.database, cluster.clients[0])
         OperatorShell(original, in: self).importDay(of: Self.importer, daysAgo: 5)
         _ = original.order([#"{series="3"}"#], of: client.tenant, in: .all)
-        // The wait decides how far the deletion gets: recorded in the bucket, processed, or its old objects marked too.
+        // The length of the wait decides how far the deletion gets. It may only be recorded in the bucket, or be
+        // processed too. After a long wait, the objects that it has replaced are also marked as retired.
         cluster.run(forSeconds: cluster.simulator.chance.number(in: 30...240))
         while cluster.failures.isEmpty, !original.blocksToMove(endingBy: .max).isEmpty {
             cluster.run(forSeconds: 5)
@@ -58,7 +59,8 @@ extension SimulatedBucket {
             (successor.origin, successor.objects.keys) = ("new", ObjectKeys(store: "new"))
         }
         let shell = OperatorShell(successor, in: self)
-        // Before anybody thinks of a recovery, the successor sweeps for longer than objects are kept.
+        // Before the operator starts a recovery, the new database takes over the bucket and sweeps it for longer than
+        // `keepingTime`. These sweeps must not delete the objects that the new database does not know.
         let bucket = shell.managed(keepingTime: .seconds(1))
         namedAt = [:]
         shell.run("take-over") { _ = try await BucketOwner(bucket).takeOver() }

@@ -12,7 +12,7 @@ final class SimulatedBucket: @unchecked Sendable {
     let endpoint = Endpoint<SimulatedBucket>("bucket")
     /// The objects by key, starting with foreign objects that must never be deleted.
     var objects = Dictionary(uniqueKeysWithValues: foreignKeys.map { ($0, [UInt8]()) })
-    /// When the catalog last named each object, in microseconds since the start.
+    /// When ``watch()`` last found each object in the catalog, in microseconds since the start.
     var namedAt: [String: Int64] = [:]
     var isThrottling = false
     /// Whether single requests go wrong, and movers crash or pause around them.
@@ -21,7 +21,7 @@ final class SimulatedBucket: @unchecked Sendable {
     var bystander: SimulatedProcess?
     /// Whether ``watch()`` still compares the cluster's database with the bucket.
     var isWatched = true
-    /// Ends what a check has started.
+    /// The cleanup actions of the checks, which ``stop()`` runs.
     var atStop: [() -> Void] = []
     private var movingBack: SimulatedProcess?
     private var simulator: Simulator { cluster.simulator }
@@ -36,7 +36,7 @@ final class SimulatedBucket: @unchecked Sendable {
         settings.age = .seconds(40)
         settings.quietTime = .seconds(30)
         settings.checkingTime = .seconds(600)
-        // Longer than the database ever goes back.
+        // This is longer than the age of any backup that the simulation restores.
         settings.keepingTime = .seconds(3 * SimulationSettings.keptSeconds + 30)
         return settings
     }

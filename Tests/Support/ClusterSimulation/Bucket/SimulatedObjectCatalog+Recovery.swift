@@ -1,7 +1,7 @@
 internal import ClusterInterface
 internal import MetricsModel
 
-/// The transactions that describe objects in the bucket, and that enter them again.
+/// The transactions for writing the catalog's metadata to the bucket, and for recovering the catalog from it.
 extension SimulatedObjectCatalog {
     func deletions(
         of tenant: TenantID?,

@@ -18,12 +18,13 @@ extension Client {
         switch simulator.chance.index(below: 4) {
         case 0:
             request = self.request("count by (series) (simulated)", from: now, to: now)
-            // About the time between two writes, so that replicas that lag have other series.
+            // The lookback is about the time between two writes, so a replica that has missed a write may find other
+            // series than an up-to-date replica.
             let lookback = simulator.chance.number(in: 2000...12_000)
             request.lookbackDelta = lookback
             (times, most) = (now - lookback + 1..<now + 1, 1)
         case 1:
-            // Divided by days, once the run has passed midnight.
+            // Once the run has passed midnight, this query is split by day.
             let (start, end) = (now - 72 * Self.hour, now)
             request = self.request(
                 "count_over_time(simulated[1h])",

@@ -20,7 +20,7 @@ final class Dashboard: @unchecked Sendable {
     private static let offset: Int64 = 1000
     /// Values are whole numbers, so their sums are exact.
     private static let query = "sum_over_time(simulated[\(step)ms] offset \(offset)ms)"
-    /// The lengths of the range in hours; they give pieces of different lengths.
+    /// The lengths of the query range in hours; the results cache splits each into pieces of a different length.
     private static let zooms: [Int64] = [1, 1, 1, 3]
 
     init(of client: Client, in cluster: SimulatedCluster) {
@@ -49,7 +49,8 @@ final class Dashboard: @unchecked Sendable {
             step: Self.step,
             features: .standard
         )
-        // The first answer fills the cache, and samples may come or go before the second one uses it.
+        // The first query fills the cache. During the pause, samples may be written or deleted, which the cached answer
+        // must then reflect.
         guard await answer(to: request, from: querier) != nil,
             (try? await process.sleep(simulator.chance.seconds(0...15))) != nil
         else { return }
@@ -88,7 +89,7 @@ final class Dashboard: @unchecked Sendable {
 
     /// What is wrong with one series of the cached answer; nil if nothing is.
     ///
-    /// - Parameter start: When the first of both queries began.
+    /// - Parameter start: When the query that returned `cached` began; the query for `computed` followed it.
     private func difference(
         _ cached: QueryResult,
         _ computed: QueryResult,

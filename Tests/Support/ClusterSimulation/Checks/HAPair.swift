@@ -48,7 +48,9 @@ final class HAPair: @unchecked Sendable {
         }
     }
 
-    /// Stops the elected replica while nothing else fails, checks the samples, and stops the other one.
+    /// Stops the elected replica while no faults occur, and checks that the samples of the other replica follow on.
+    ///
+    /// The other replica is stopped too, before the samples are queried.
     func checkFailover() {
         defer { client.stop() }
         for number in replicas.indices { replicas[number].isRunning = true }

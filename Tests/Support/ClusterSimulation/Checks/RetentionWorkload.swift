@@ -2,7 +2,8 @@ internal import MetricsModel
 
 /// A tenant with retention rules, whose samples are about a day old and expire during the run.
 ///
-/// Series 0 is kept for a day, and series 1 for ever. Series 2 gets a rule by mistake, which is taken back in time.
+/// Series 0 is kept for a day, and series 1 for ever. Series 2 gets a rule by mistake, and that rule is removed before
+/// compaction applies it.
 ///
 /// Sendable because only the thread of the simulation uses it; see ``Simulator``.
 final class RetentionWorkload: @unchecked Sendable {
@@ -12,7 +13,7 @@ final class RetentionWorkload: @unchecked Sendable {
 
     /// The period of the rules in milliseconds, which is the shortest that limits allow.
     private static let period: Int64 = 86_400_000
-    /// This is more than the clock of a querier is ever wrong, in microseconds.
+    /// An upper bound on the error of a querier's clock, in microseconds.
     private static let clockTolerance: Int64 = 5_000_000
 
     init(in cluster: SimulatedCluster) {

@@ -13,7 +13,9 @@ struct SampleModel {
         var deletionAskedAt: Int64?
         /// When the client learned that such a deletion was committed.
         var deletedAt: Int64?
-        /// The latest start of a query that may return the conflicting (negated) value; nil if none was sent.
+        /// The latest time at which a query may start and still return the second value sent for this timestamp.
+        ///
+        /// The second value is the negation of `value`. This property is nil if no second value was sent.
         var secondValueUntil: Int64?
     }
 
@@ -86,11 +88,11 @@ struct SampleModel {
         var deletionsKnownAt: Int64
         /// Whether acknowledged samples may be missing.
         var mayLack: Bool
-        /// The times of which the answer says that samples may be lost.
+        /// The time ranges in which samples may be missing, because the answer has a data loss warning.
         var lost: [Range<Int64>] = []
     }
 
-    /// How many samples of a series a right answer may have seen.
+    /// The smallest and the largest number of samples of a series that a correct answer may count.
     func sampleCounts(series number: Int, for question: Question) -> ClosedRange<Int> {
         let possible = series[number].count { timestamp, sample in
             question.times.contains(timestamp)

@@ -23,7 +23,8 @@ extension SimulatedCluster {
         storeEverything(idleSince: idleSince)
         guard failures.isEmpty else { return }
         hasUnseenDamage = false
-        // Other faults keep ingesters away for so long that they are given up, or damage logs.
+        // With only these faults, no loss may be recorded. Other faults may damage logs, or keep ingesters away for so
+        // long that the cluster gives them up.
         if faults.isSubset(of: [.goingBack, .delay, .repetition, .clockSkew]), !mayRecordLoss,
             let loss = database.losses.first(where: { $0.cause != .objectsUnknown })
         {
@@ -63,8 +64,8 @@ extension SimulatedCluster {
                 }
             }
         }
-        // The queries of a tenant whose flush is set aside may have to wait for that flush, but only while a log has a
-        // gap. All other queries must be answered now.
+        // While an ingester's log has a gap, the queries of a tenant whose flush is postponed may have to wait for that
+        // flush. All other queries must be answered now.
         let pauses = flushPauses
         let hasGap = database.members.values.contains { $0.member.gap != nil }
         let asked = clients.filter { !hasGap || pauses[$0.tenant] == nil }
@@ -75,7 +76,7 @@ extension SimulatedCluster {
         if failures.isEmpty { askAll("after all pauses of flushes had ended") }
     }
 
-    /// The tenants whose flush is set aside on some ingester, each with the time at which its last pause ends.
+    /// The tenants whose flush is postponed on some ingester, each with the time at which its last postponement ends.
     private var flushPauses: [TenantID: Int64] {
         let lines = machines.filter(\.isRunning)
             .flatMap { ($0.disk.texts["running-flushes"] ?? "").split(separator: "\n") }
@@ -121,16 +122,18 @@ extension SimulatedCluster {
         for client in clients { checkPublished(client) }
     }
 
-    /// Checks how many samples ingesters stored: each sample once if nothing went wrong.
+    /// Checks that ingesters have not stored too many copies of the samples.
     ///
-    /// Otherwise once for each replica, and again if a crash made an ingester forget what it had stored.
+    /// If nothing went wrong, each sample is stored once, except for late samples. Otherwise each replica may store it,
+    /// and may store it again if a crash made the ingester forget what it had stored.
     private func checkPublished(_ client: Client) {
-        // Ingesters do not look for their samples in moved blocks. An ingester that stops flushes a partial window,
-        // so its series differ from the series of the other replicas.
+        // A bucket or a rollout also leads to extra copies. Ingesters do not check whether a block in the bucket
+        // already has their samples. In a rollout, an ingester that stops flushes a partial window, so its series
+        // differ from the series of the other replicas.
         let isUndisturbed =
             faults.isEmpty && !client.deletes && bucket == nil && !settings.hasRollouts
-        // A late sample may reach one replica before its cut and another one after it, and its block may be merged
-        // before the other replicas look for it.
+        // Every replica may store its own copy of a late sample. The sample may reach one replica before a cut and
+        // another replica after it. The first replica's block may then be merged before the others look for it.
         let lateCopies =
             client.model.series[Client.lateSeries].count * (settings.replicationFactor - 1)
         let limit =

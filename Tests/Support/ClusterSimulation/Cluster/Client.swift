@@ -12,9 +12,11 @@ internal import TestSupport
 final class Client: @unchecked Sendable {
     let tenant: TenantID
     var model: SampleModel
-    /// A series whose samples may or may not be hidden at present.
+    /// A series that the checks skip, because retention may or may not hide its samples at present.
     var uncheckedSeries: Int?
-    /// How old all its samples are when they arrive, in milliseconds; a loss is recorded by the time of arrival.
+    /// How old this client's samples are when they arrive, in milliseconds.
+    ///
+    /// A recorded loss covers arrival times, so ``lostTimes`` extends it back by this amount to cover the timestamps.
     var lateness: Int64 = 0
     let process: SimulatedProcess
     let cluster: SimulatedCluster
@@ -102,7 +104,8 @@ final class Client: @unchecked Sendable {
             let target = distributor ?? cluster.anyDistributor()
             do {
                 let outcome = try await cluster.push(body, of: tenant, from: process, to: target)
-                // The refused sample may have been stored by an earlier try; the answer does not say.
+                // The answer does not say whether an earlier try has stored the refused sample. So the model keeps the
+                // samples as sent but not acknowledged.
                 guard outcome.refused.isEmpty else {
                     process.note("refused: \(outcome.message ?? "")")
                     return false
@@ -124,7 +127,9 @@ final class Client: @unchecked Sendable {
         return false
     }
 
-    /// Sends another value for one of the last acknowledged samples, and returns whether it was refused for good.
+    /// Sends a conflicting value for one of the last acknowledged samples.
+    ///
+    /// - Returns: Whether the value was refused and no later query may return it.
     func writeSecondValue() async -> Bool {
         let series = simulator.chance.index(below: Self.lateSeries)
         let candidates = model.series[series].filter {
@@ -146,7 +151,8 @@ final class Client: @unchecked Sendable {
         process.note(
             "second value for \(time) of series \(series): \(outcome?.message ?? "not refused")"
         )
-        // If the network duplicates the request, nobody sees the outcome of the duplicate.
+        // If the network may duplicate requests, the value may still be stored after a refusal, because nobody sees the
+        // outcome of the duplicate.
         guard let outcome, !outcome.isComplete, !outcome.mayKeepRefusedValue,
             !cluster.faults.contains(.repetition)
         else { return false }
@@ -224,14 +230,14 @@ final class Client: @unchecked Sendable {
 
     /// The answer to a query, and what it must reflect; nil if the query fails.
     ///
-    /// - Parameter times: Those of the samples that the query reads.
+    /// - Parameter times: The range of timestamps that the query reads.
     func ask(
         _ request: QueryRequest,
         _ target: Endpoint<RingQuerier>,
         about times: Range<Int64>
     ) async -> (QueryResult, SampleModel.Question)? {
         let start = simulator.now
-        // Any querier may compute a part.
+        // Any querier may compute a part of the query, so use the oldest copy of the deletion requests among them.
         let deletionsReadAt = cluster.deletionsReadAt
         do {
             let result = try await cluster.query(request, from: process, to: target)
@@ -330,9 +336,9 @@ final class Client: @unchecked Sendable {
                 of: tenant,
                 in: TimeRange(start: start, end: end)
             )
-            // As the API does before it answers.
+            // Wait until the queriers' catalog caches have expired, as the deletion API does before it answers.
             try await process.sleep(SimulationSettings.catalogCacheTime)
-            // The response may have come late, from a server whose last commits have since been lost.
+            // If the database has gone back since the request, it may have lost the deletion despite its response.
             if doubtedAt < askedAt { model.noteDeleted(number, start..<end, at: simulator.now) }
             cluster.figures.deletions += 1
             process.note("deleted series \(number) from \(start) to \(end)")

@@ -1,6 +1,6 @@
 /// The faults of hosts that come and go as pods do.
 ///
-/// Each begins with an ingester that misses some writes, so that samples have no more copies than a write needs.
+/// Each fault begins by crashing one ingester, so that only a bare quorum of replicas gets some of the writes.
 extension FaultDirector {
     /// Starts an ingester at the address of another that has just crashed, and then crashes a third.
     func reuseAddress() {
@@ -38,7 +38,9 @@ extension FaultDirector {
         }
     }
 
-    /// Nil unless all ingesters serve, so that the cluster is not always down.
+    /// Picks three running ingesters, from different zones if the cluster has zones.
+    ///
+    /// Returns nil unless all ingesters serve, so that these faults do not overlap and keep the cluster down.
     func threeOfDifferentZones() -> (IngesterMachine, IngesterMachine, IngesterMachine)? {
         guard cluster.machines.allSatisfy({ $0.isServing || $0.hasLeft }) else { return nil }
         var picked: [IngesterMachine] = []

@@ -56,7 +56,8 @@ extension FaultDirector {
         let server = holder.server
         newcomer.instance = holder.instance
         newcomer.start()
-        // A holder that loses three heartbeats in a row loses its name.
+        // If messages are lost or delayed, `holder` may miss three heartbeats in a row. The newcomer may then rightly
+        // take its name.
         let isCertain = cluster.faults.isDisjoint(with: [.loss, .delay])
         return [
             (30, newcomer.crash),
@@ -74,7 +75,7 @@ extension FaultDirector {
     }
 
     private func changedName(_ machine: IngesterMachine) -> [Step] {
-        // If the disk was full, the name may never have been written to it.
+        // If the disk was full, it may lack the old name, and the ingester could not notice the change.
         guard !cluster.faults.contains(.fullDisks) else { return [] }
         machine.crash()
         let name = exchange(&machine.instance, with: "renamed")
@@ -83,7 +84,9 @@ extension FaultDirector {
         return [(5, machine.start)]
     }
 
-    /// The snapshot lacks samples of which only the third ingester has a copy.
+    /// Returns the steps that restore an old snapshot of the disk of `machine`.
+    ///
+    /// `late` is down when the snapshot is taken, so after the restore only `third` has the samples written since then.
     private func oldSnapshot(
         of machine: IngesterMachine,
         late: IngesterMachine,

@@ -7,9 +7,9 @@ final class FaultDirector: @unchecked Sendable {
     var simulator: Simulator { cluster.simulator }
     private(set) var isActive = false
     private var hasDamaged = false
-    /// Whether a copy of the database waits to take its place.
+    /// Whether ``goBack()`` has copied the database and has not yet restarted it from that copy.
     var isDatabaseBehind = false
-    /// No other fault begins meanwhile.
+    /// Whether the steps of an operator's mistake are running; no other fault begins meanwhile.
     var isMistakeUnderWay = false
     /// Repairs that are still to be made.
     private var repairs: [Int: () -> Void] = [:]
@@ -17,7 +17,7 @@ final class FaultDirector: @unchecked Sendable {
 
     /// Number of ingesters that may be down at the same time.
     private static let maximumDown = 2
-    /// No ingester leaves if there are no more than this.
+    /// An ingester is told to leave only if the ring has more members than this.
     private static let minimumMembers = 4
 
     init(_ cluster: SimulatedCluster) { self.cluster = cluster }
@@ -61,7 +61,7 @@ final class FaultDirector: @unchecked Sendable {
         action()
     }
 
-    /// Makes a repair after a while, at the latest when everything is repaired.
+    /// Runs `repair` after `pause`, or earlier if ``heal()`` is called first.
     func later(_ pause: Duration, _ repair: @escaping () -> Void) {
         let number = nextRepair
         nextRepair += 1

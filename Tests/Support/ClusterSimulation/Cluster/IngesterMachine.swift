@@ -19,7 +19,7 @@ final class IngesterMachine: @unchecked Sendable {
     var clockError: Int64
     private let cluster: SimulatedCluster
     private(set) var node: RingIngester?
-    /// The mode that an operator has asked for while no process ran.
+    /// The read-only setting that an operator requested while the ingester was down; the next start applies it.
     private var pendingReadOnly: Bool?
     /// Whether it has flushed everything and left the ring.
     private(set) var hasLeft = false

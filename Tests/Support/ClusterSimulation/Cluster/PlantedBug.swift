@@ -10,7 +10,7 @@ package enum PlantedBug: String, Sendable, CaseIterable {
     case tombstoneIgnored
     /// The log reports a record as durable while it is only in memory.
     case acknowledgedBeforeSync
-    /// Queries accept answers in which two ingesters are missing.
+    /// Queries succeed although two ingesters have not answered.
     case tooManyMissingTolerated
     /// A restarted ingester answers queries before it has read its log.
     case readsBeforeReplay
@@ -22,7 +22,7 @@ package enum PlantedBug: String, Sendable, CaseIterable {
     case calleeNotChecked
     /// An ingester with an empty disk answers queries for the time before it lost its data.
     case newDiskVouches
-    /// Answers do not say that samples are lost for good.
+    /// Query results have no warning about recorded data losses.
     case lossNotSaid
     /// Ingesters do not store again the blocks that the database has lost.
     case flushedBlocksNotKept
@@ -36,7 +36,7 @@ package enum PlantedBug: String, Sendable, CaseIterable {
     case seriesCountedByReplica
     /// If another querier does not deliver a part of a query, an earlier result takes its place.
     case lostPartReplaced
-    /// The changes of the ring that queriers read lack ingesters that have joined.
+    /// When queriers read the changes of the ring, newly joined ingesters are left out.
     case newcomersUnreported
     /// Ingesters leave without waiting until the ring can spare them.
     case leavingWithoutWait
@@ -44,21 +44,21 @@ package enum PlantedBug: String, Sendable, CaseIterable {
     case failoverBufferLost
     /// A shorter retention removes samples at once, so that it cannot be taken back.
     case retentionDelayIgnored
-    /// Ingesters confirm the withdrawal of a refused value, and keep it.
+    /// Ingesters confirm that they have withdrawn a refused value, but keep that value.
     case refusedValueKept
-    /// Processes keep no copies of the store on disk for their next run.
+    /// Processes do not save copies of the database's state on disk, so after a restart they need the database.
     case storeCopiesNotKept
-    /// The ring does not have the settings of its members.
+    /// Ingesters do not publish their settings in the ring, so a process with differing settings goes unnoticed.
     case settingsNotShared
-    /// The stamp of a log never moves, so that an old copy of a disk looks complete.
+    /// The stamp that shows a log's progress stays at zero, so an old snapshot of a disk looks up to date.
     case snapshotVouches
     /// A disk does not remember the name of its ingester.
     case nameNotOnDisk
-    /// A newcomer does not see that its name is in use.
+    /// A new ingester does not notice that a running ingester already has its name.
     case nameTakenAtOnce
     /// Movers do not read an object back before its bytes leave the database.
     case uploadNotVerified
-    /// Sweeps delete an object as soon as the catalog does not name it.
+    /// Sweeps delete an object as soon as the catalog no longer refers to it.
     case objectsNotKept
     /// Sweeps treat an object as released because the catalog has no row for it.
     case missingRowsTrusted

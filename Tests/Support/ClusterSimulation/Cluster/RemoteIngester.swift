@@ -16,10 +16,10 @@ struct RemoteIngester: ForwardingIngesterClient {
 
     static let writeTimeout = Duration.seconds(5)
     private static let readTimeout = Duration.seconds(20)
-    /// Flushing a tenant takes as long as the database does.
+    /// The time limit for flushing a tenant, which is long because the flush waits for the database.
     private static let storeTimeout = Duration.seconds(60)
 
-    /// Whatever has the ingester's address now.
+    /// Returns the endpoint at `address`, which may by now belong to another ingester.
     private func resolve() -> Endpoint<ServedIngester> {
         cluster.machines.first { $0.address == address }?.endpoint ?? Endpoint(address)
     }
@@ -153,7 +153,7 @@ struct RemoteIngester: ForwardingIngesterClient {
     func changes(of tenant: TenantID, in range: TimeRange) async throws -> [SampleChange] {
         let request = SelectRequest(tenant: tenant, matchers: [], range: range)
         let changes = try await call(read: request) { try await $0.changes(of: tenant, in: range) }
-        // The first change stands for the start of the ingester.
+        // The planted bug keeps only the last change, and the first one, which represents the start of the ingester.
         return plantedBug == .lateSamplesUnreported
             ? changes.prefix(1) + changes.dropFirst().suffix(1) : changes
     }

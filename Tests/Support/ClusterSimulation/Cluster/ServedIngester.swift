@@ -7,7 +7,9 @@ struct ServedIngester: Sendable {
     let admission: any CallAdmission
     let plantedBug: PlantedBug?
 
-    /// - Parameter read: What the call selects, if a query relies on the answer to have all samples.
+    /// Returns the ingester, or throws if its server would refuse the call.
+    ///
+    /// - Parameter read: The selection for which a query needs all samples; nil for other calls.
     func admitting(
         _ called: IngesterIdentity,
         isWrite: Bool,

@@ -155,7 +155,7 @@ extension SimulatedCluster {
     /// When the stalest querier last read the deletion requests, which it keeps using during a database outage.
     var deletionsReadAt: Int64 {
         let times = queriers.map { querier -> Int64 in
-            // The age has whole milliseconds.
+            // The age is only accurate to a millisecond, so subtract one more millisecond.
             querier.role?.deletionCopy.age.map { simulator.now - $0.microseconds - 1000 } ?? querier
                 .process?.startedAt ?? simulator.now
         }

@@ -34,7 +34,7 @@ package final class SimulatedCluster: @unchecked Sendable {
     ///
     /// A damaged last record of a segment looks like a write that was not finished.
     var hasUnseenDamage = false
-    /// Whether the database has gone further back than ingesters keep their blocks.
+    /// Whether the database was restored to a state so old that ingesters may no longer keep the blocks that it lost.
     var mayRecordLoss = false
 
     /// For each ingester, the tenant whose blocks the database refuses from it.
@@ -46,7 +46,7 @@ package final class SimulatedCluster: @unchecked Sendable {
     /// Called for each querier that starts; nil in runs without rules.
     var ruleSetup: ((SimulatedServer) -> RuleSetup)?
 
-    /// Midnight is in the middle of a run, so that a day is merged.
+    /// The midnight in the middle of a run, in milliseconds since the Unix epoch; it ends a day that is then merged.
     private static let day: Int64 = 20_000 * 86_400_000
 
     package init(seed: UInt64, settings: SimulationSettings = SimulationSettings()) {
@@ -200,7 +200,7 @@ package final class SimulatedCluster: @unchecked Sendable {
             bucket?.stop()
             network.endAll()
         }
-        // These refer back to the cluster, whose memory would otherwise stay until the last seed has run.
+        // Break the reference cycles, or the cluster would stay in memory until the last seed has run.
         (servers, machines, clients, ruleSetup) = ([:], [], [], nil)
         database.stopServer()
     }

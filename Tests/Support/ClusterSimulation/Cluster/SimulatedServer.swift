@@ -61,7 +61,7 @@ final class SimulatedServer: @unchecked Sendable {
             environment: environment,
             logger: logger
         )
-        // The checks of alerts rely on the timing of rulers.
+        // Queriers that evaluate rules keep exact timers, because the checks of alerts rely on their timing.
         let evaluates =
             cluster.ruleSetup != nil && cluster.queriers.contains { $0.name == process.name }
         process.hasCoarseTimers = cluster.hasCoarseTimers && !evaluates

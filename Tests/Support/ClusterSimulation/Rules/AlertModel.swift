@@ -2,7 +2,7 @@ internal import ClusterInterface
 internal import MetricsModel
 internal import Ruling
 
-/// Compares what rulers do and what receivers get with the conditions that the senders know.
+/// Checks rule evaluations and alert notifications against the times at which each alert's condition was true.
 ///
 /// Times are milliseconds since the Unix epoch.
 ///
@@ -26,7 +26,9 @@ final class AlertModel: @unchecked Sendable {
 
     private typealias Act = (process: SimulatedProcess, time: Int64)
 
-    /// How long it takes until a rule sees a change: the sample has to arrive, and `Recorded` waits for a recording.
+    /// The longest time until a rule sees a change of `load`.
+    ///
+    /// The sample has to arrive first. The alert `Recorded` also has to wait for the recording rule that it reads.
     private static let delay = SampleSender.longestLag + RuleWorkload.interval
     /// The longest time from a condition becoming true until its alert fires.
     private static let firingTime = delay + RuleWorkload.interval + RuleWorkload.pendingTime
@@ -38,7 +40,7 @@ final class AlertModel: @unchecked Sendable {
     private var told: [News: Act] = [:]
     /// When each receiver was first notified, by alert and by the alert's start time.
     private var heard: [SimulatedReceivers.Route: [Subject: [Int64: Int64]]] = [:]
-    /// What fires in Alertmanager, which knows alerts by their labels alone.
+    /// The alerts that are firing in Alertmanager, which identifies an alert only by its labels.
     private var active: [TextMap: (subject: Subject, alert: AlertNotification)] = [:]
 
     private var now: Int64 { rules.simulator.wallClock }
@@ -129,7 +131,7 @@ final class AlertModel: @unchecked Sendable {
         }
     }
 
-    /// Whether the group moved while the message was on its way.
+    /// Whether the process handed a rule group over to another querier while its notification was in flight.
     private func wasHandedOver(_ act: Act) -> Bool {
         handovers.contains { $0.process === act.process && abs($0.time - act.time) < 6000 }
     }
@@ -152,7 +154,7 @@ final class AlertModel: @unchecked Sendable {
         heard[route, default: [:]][subject, default: [:]].merge([alert.startsAt: now]) { first, _ in
             first
         }
-        // Rules see the last samples of a sender that is away.
+        // While a sender is away, rules still see its last samples, so the checks below skip such times.
         let seen = alert.startsAt - Self.delay...alert.startsAt
         if !episodes(of: subject).contains(where: { $0.overlaps(seen) }), !isBlind(tenant, in: seen)
         {
@@ -168,7 +170,9 @@ final class AlertModel: @unchecked Sendable {
         return subject
     }
 
-    /// Alertmanager ends an alert that is not sent again; call it every second.
+    /// Checks that no alert expires in Alertmanager while its condition holds; call it every second.
+    ///
+    /// Alertmanager ends an alert that is not sent again in time.
     func checkExpired() {
         for (labels, entry) in active where entry.alert.endsAt <= now {
             active[labels] = nil
@@ -218,8 +222,8 @@ final class AlertModel: @unchecked Sendable {
             let isDelayed = [.queriers, .ingesters, .receiver(route)].contains {
                 history.had($0, in: around)
             }
-            // Alertmanager gets only the newest state.
-            // A group does not wait for the recordings of another one.
+            // After a delay, the alert may never arrive, for two reasons. Alertmanager gets only the newest state of an
+            // alert. And the group of `Recorded` does not wait for the recording rule in the other group.
             let mayBeReplaced =
                 isDelayed
                 && (!route.isWebhook || subject.name == "Recorded")

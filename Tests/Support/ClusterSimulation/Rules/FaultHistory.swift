@@ -1,6 +1,6 @@
 internal import MetricsModel
 
-/// When which part of a simulation of rules did not work, so that the checks know what they may expect.
+/// Records when each part of a rules simulation was faulty, so that the checks know which deviations to allow.
 ///
 /// Times are milliseconds since the Unix epoch.
 ///
@@ -51,10 +51,10 @@ final class FaultHistory: @unchecked Sendable {
         disturbances.append((process, now...now + duration.microseconds / 1000))
     }
 
-    /// Whether a process may not have stored what it did at a time.
+    /// Whether a querier may have been disturbed before it stored the rule state that it had at `time`.
     func mayHaveLost(_ process: SimulatedProcess, workOf time: Int64) -> Bool {
-        // It stores its states within some seconds, once ingesters have taken the results of all rules of the group and
-        // the database answers.
+        // A querier normally stores a group's state within seconds. But it has to wait until ingesters have accepted
+        // the results of all rules of the group, and until the database answers. So outages of either extend `end`.
         var end = time + 10_000
         let delays = outages[.database, default: []] + outages[.ingesters, default: []]
         for outage in delays.sorted(by: { $0.lowerBound < $1.lowerBound })

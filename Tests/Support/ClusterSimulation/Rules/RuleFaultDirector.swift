@@ -8,7 +8,7 @@ final class RuleFaultDirector: CustomStringConvertible, @unchecked Sendable {
         case crashes, pauses, cuts, outages, ingesters, restarts, senders, receivers, edits
     }
 
-    /// How long after a fault of a querier each group has one querier again, in seconds.
+    /// The time in seconds from the end of a querier's fault until each rule group has exactly one querier again.
     private static let handoverSeconds = 50
 
     private let rules: SimulatedRules
@@ -64,7 +64,8 @@ final class RuleFaultDirector: CustomStringConvertible, @unchecked Sendable {
         if hasBacklog { history.note(.ingesters) }
         for sender in rules.senders {
             if sender.isAway { lagging.insert(sender.tenant) }
-            // Rules do not wait long for a sender that is away, so they also miss its backlog from before.
+            // Rules wait only briefly for a disconnected sender, so they also miss the samples that it had not sent
+            // before the disconnect. The fault therefore counts from its oldest unsent scrape.
             let since = sender.isAway && !isWritePathDown ? sender.oldestUnsent : nil
             if lagging.contains(sender.tenant) {
                 history.note(.sender(sender.tenant), since: since)
@@ -120,7 +121,8 @@ final class RuleFaultDirector: CustomStringConvertible, @unchecked Sendable {
     }
 
     private func stopDatabase() {
-        // The checks do not know which rules can read after a restart of ingesters.
+        // A backlog means that ingesters may just have restarted. Do not stop the database then, because the checks
+        // cannot tell which rules could still read their samples.
         guard cluster.database.endpoint.process != nil, !hasBacklog else { return }
         note("database is away")
         cluster.database.stopServer()

@@ -53,7 +53,9 @@ enum RuleWorkload {
             ]
     }
 
-    /// Receivers take the alerts of this tenant slowly and one by one, so a few are a flood.
+    /// The number of alerts of the tenant `flooder`.
+    ///
+    /// Receivers accept these alerts slowly and one by one, so this small number is enough for a flood.
     private static let floodCount = 30
 
     private static func group(

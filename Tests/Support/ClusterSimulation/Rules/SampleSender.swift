@@ -5,14 +5,15 @@ internal import TestSupport
 
 /// A Prometheus of one tenant: it takes samples all the time, and sends them in order when it can.
 ///
-/// `load` of each instance is 1 or 0, and `clock` is the time. Times are milliseconds since the Unix epoch.
+/// The metric `load` is 1 or 0 for each instance, and the value of the metric `clock` is the time of the scrape. Times
+/// are milliseconds since the Unix epoch.
 ///
 /// Sendable because only the thread of the simulation uses it; see ``Simulator``.
 final class SampleSender: @unchecked Sendable {
     static let scrapeInterval: Int64 = 5000
     /// How old the newest sample may be while nothing fails.
     static let longestLag: Int64 = 15_000
-    /// The most scrapes of one request, so that a backlog takes several.
+    /// The maximum number of scrapes in one request; it is small, so that a backlog takes several requests.
     private static let requestSize = 20
 
     let tenant: TenantID

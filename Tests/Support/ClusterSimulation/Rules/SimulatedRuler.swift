@@ -3,7 +3,7 @@ internal import MetricsModel
 internal import Ruling
 internal import ServerAssembly
 
-/// Stands between the ruler of one querier and its surroundings, to tell the model what it does, and to plant bugs.
+/// Intercepts the calls of one querier's ruler, to report them to ``AlertModel`` and to plant bugs.
 struct SimulatedRuler: AlertSink {
     let process: SimulatedProcess
     let rules: SimulatedRules

@@ -62,13 +62,15 @@ package final class SimulatedRules: @unchecked Sendable {
         }
     }
 
-    /// Whether the sender was disconnected at that time, or later when it had to deliver its backlog.
+    /// Whether the rules evaluated for `time` may have missed samples because the sender was disconnected.
+    ///
+    /// If writes failed at `time`, a disconnect in the next ten minutes counts too, because it delays the backlog.
     private func mayLackSamples(of sender: SampleSender, at time: Int64) -> Bool {
         let end = history.had(.ingesters, in: time...time) ? time + 600_000 : time
         return history.had(.sender(sender.tenant), in: time...end)
     }
 
-    /// Every evaluation time has a sample, which was computed from the samples of its time.
+    /// Checks that the recording rule `copy` has a result for every evaluation time, computed from a recent sample.
     private func checkRecordings(of sender: SampleSender) {
         let request = QueryRequest(
             tenants: TenantSet(sender.tenant),

@@ -6,7 +6,7 @@ struct Chance {
 
     init(seed: UInt64) { generator = SeededGenerator(seed: seed) }
 
-    /// Whether an event with this probability occurs, in thousandths.
+    /// Returns true with a probability of `perMille` thousandths.
     mutating func happens(_ perMille: Int) -> Bool {
         perMille > 0 && Int.random(in: 0..<1000, using: &generator) < perMille
     }

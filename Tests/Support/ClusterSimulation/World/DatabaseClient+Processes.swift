@@ -18,7 +18,7 @@ extension DatabaseClient: RoleStore {
         }
     }
 
-    /// A simulated copy has all rows or none, and no totals.
+    /// Finds no losses, because a simulated database keeps no totals and is never copied with only some of its blocks.
     func checkCatalog(onlyIfDue: Bool) async throws -> [DataLoss] { [] }
 
     /// The simulation imports nothing.

@@ -8,7 +8,7 @@ internal import MetricsModel
 struct DatabaseClient: BlockMaintenance, LeaseStore, DeletionStore, RingStore, DataLossStore {
     let process: SimulatedProcess
     let cluster: SimulatedCluster
-    /// A database other than that of the cluster.
+    /// The database to connect to; nil for the cluster's own database.
     var other: SimulatedDatabase?
 
     var plantedBug: PlantedBug? { cluster.settings.plantedBug }

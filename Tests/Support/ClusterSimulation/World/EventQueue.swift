@@ -4,7 +4,7 @@
 ///
 /// A binary heap.
 struct EventQueue {
-    /// It holds no reference, so that moving it through the heap is cheap.
+    /// An entry of the heap; it holds no object references, so that moving it is cheap.
     private struct Event {
         /// Microseconds since the start.
         var time: Int64

@@ -90,7 +90,7 @@ extension SimulatedDatabase {
         return true
     }
 
-    /// Adds the row of the current term, and lists the ingesters that were on the ring at the end of the one before.
+    /// Adds the row of the current term, and marks as unchecked the ingesters on the ring when the previous term ended.
     ///
     /// - Returns: false if the row exists.
     @discardableResult
@@ -121,7 +121,9 @@ extension SimulatedDatabase {
         return true
     }
 
-    /// Copies everything, as a standby that falls behind or as a backup.
+    /// Copies the data, as a standby that falls behind or as a backup.
+    ///
+    /// The copy leaves out overrides, rule groups and their states, distributors and applied retentions.
     ///
     /// - Returns: A function that puts the copy in place of the data of a database.
     func copy() -> (SimulatedDatabase) -> Void {

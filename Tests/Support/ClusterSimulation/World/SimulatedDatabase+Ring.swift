@@ -62,7 +62,7 @@ extension SimulatedDatabase {
         return ordered.map { $0 - 1 } ?? deletions.map(\.number).max() ?? 0
     }
 
-    /// When the member took its place in tenant shards: the stored time if it still has that place, or else now.
+    /// Since when the member has been eligible for tenant shards without a break; now if it is not eligible.
     private func placedAt(_ instance: String) -> Int64 {
         guard let row = members[instance], !row.member.tokens.isEmpty,
             ![.leaving, .readOnly].contains(row.member.state)

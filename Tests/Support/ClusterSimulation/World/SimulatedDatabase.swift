@@ -55,7 +55,7 @@ final class SimulatedDatabase: @unchecked Sendable {
     var deletionNumber: Int64 = 0
     var members: [String: MemberRow] = [:]
     var ringEpochs: [String: Int64] = [:]
-    /// For each member that has left, the number of the last deletion that was processed with it.
+    /// For each member that has left, the number of the last deletion request that it did not miss.
     var departures: [String: Int64] = [:]
     /// The zone of each member that has left, and when it left.
     var departed: [String: (zone: String, at: Int64)] = [:]
@@ -78,7 +78,7 @@ final class SimulatedDatabase: @unchecked Sendable {
     var terms: [String: Term] = [:]
     var unchecked: [StoreStatus.Unchecked] = []
     var objects = ObjectTables()
-    /// The name of this run of the server.
+    /// The ID of the current term, which changes at each start of the database server.
     private(set) var term = ""
     /// An identifier that a database shares with the snapshots of its disk.
     var origin = "original"

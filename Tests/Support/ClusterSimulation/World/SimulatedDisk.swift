@@ -24,11 +24,13 @@ final class SimulatedDisk: @unchecked Sendable {
 
     var segments: [UInt64: Segment] = [:]
     private(set) var checkpoint: Checkpoint?
-    /// The number of the newest segment that ever was; the names of files are synced before they are used.
+    /// The highest segment number ever used on this disk.
+    ///
+    /// It survives a power failure, because the name of a segment file is synced before the file is used.
     private(set) var newestNumber: UInt64 = 0
     /// Whether writes fail.
     var isFull = false
-    /// As `LogIdentityFile`; nil on a new disk.
+    /// The contents of the `LogIdentityFile`; nil on a new disk.
     var identity: (id: String, state: LogIdentityFile.State)?
     /// The small files, which are durable at once.
     var texts: [String: String] = [:]
@@ -67,7 +69,7 @@ final class SimulatedDisk: @unchecked Sendable {
         var isBroken = false
         for number in numbers {
             guard var segment = segments[number] else { continue }
-            // A segment is begun only after the one before is synced.
+            // A segment is begun only after the previous one is synced, so none can follow a segment that lost bytes.
             guard !isBroken else {
                 segments[number] = nil
                 continue
@@ -77,7 +79,7 @@ final class SimulatedDisk: @unchecked Sendable {
             let kept = chance.index(below: unsynced + 1)
             isBroken = kept < unsynced
             segment.bytes.removeLast(unsynced - kept)
-            // A later page may have been written, and one in the middle not.
+            // Sometimes leave a hole of zeros, because a later page may have reached the disk before an earlier one.
             if kept > 1, chance.happens(300) {
                 let hole = segment.syncedCount + chance.index(below: kept)
                 for index in hole..<min(hole + 64, segment.bytes.count) { segment.bytes[index] = 0 }
@@ -97,7 +99,7 @@ final class SimulatedDisk: @unchecked Sendable {
             guard var segment = segments[number] else { continue }
             for _ in 0...chance.index(below: 4) {
                 let index = chance.index(below: segment.bytes.count)
-                // A bad sector takes several records at once.
+                // Sometimes damage 512 bytes, as a bad sector does, which destroys several records at once.
                 let end = min(index + (chance.happens(300) ? 512 : 1), segment.bytes.count)
                 let change = UInt8(chance.number(in: 1...255))
                 for place in index..<end { segment.bytes[place] ^= change }

@@ -49,7 +49,7 @@ final class SimulatedLog: SampleLog, @unchecked Sendable {
         }
         frame.append(record, to: &disk.segments[segment, default: Self.none].bytes)
         startSyncing()
-        // Each segment repeats the definitions of its series, so it may grow with them.
+        // Each segment repeats the definitions of its series, so the size limit grows by the size of the definitions.
         if disk.segments[segment, default: Self.none].bytes.count > Self.segmentSize
             + definitionsSize
         {

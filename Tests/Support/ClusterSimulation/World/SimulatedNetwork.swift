@@ -119,7 +119,7 @@ final class SimulatedNetwork: @unchecked Sendable {
 /// Probabilities of faults of single messages, in thousandths.
 struct MessageFaults {
     var lostPerMille = 0
-    /// Up to three seconds late, so that later messages overtake it.
+    /// Messages that are delayed by up to three seconds, so that later messages overtake them.
     var latePerMille = 0
     /// Requests that arrive twice.
     var repeatedPerMille = 0

@@ -17,11 +17,11 @@ final class SimulatedProcess: ProcessClock, @unchecked Sendable {
     var slowness = Duration.zero
     /// Until when it gets no time to run, in microseconds since the start of the simulation.
     var pausedUntil: Int64 = 0
-    /// Whether waits of a quarter of a second and more take at least a second.
+    /// Whether each wait of 250 ms or more is extended to at least a second.
     ///
-    /// Most events of a run are ticks of idle services, so this halves its time.
+    /// Most events of a run are timer ticks of idle services, so coarse timers halve the real time that a run takes.
     var hasCoarseTimers = false
-    /// Where its connection to the database reads moved blocks.
+    /// The bucket from which this process's database client reads moved blocks.
     var bucket: (any ObjectStore)?
     /// The term of the database's server that has answered last.
     private(set) var databaseTerm: String?
@@ -43,7 +43,10 @@ final class SimulatedProcess: ProcessClock, @unchecked Sendable {
     /// Milliseconds since its start, by a clock that does not go back.
     var uptime: Int64 { (simulator.now - startedAt) / 1000 }
 
-    /// - Parameter step: When the server answered; an answer of its predecessor may arrive later.
+    /// Records the term of a database response, unless a newer response has already arrived.
+    ///
+    /// - Parameter step: The ``Simulator/stepCount`` at which the database server answered. A delayed response of the
+    ///   previous server may arrive after a response of the current one.
     func noteDatabaseTerm(_ term: String, at step: Int) {
         if step >= databaseTermSeenAt { (databaseTerm, databaseTermSeenAt) = (term, step) }
     }
@@ -68,7 +71,7 @@ final class SimulatedProcess: ProcessClock, @unchecked Sendable {
         try await resume()
     }
 
-    /// Returns when the process runs.
+    /// Waits until the process is no longer paused.
     ///
     /// - Throws: `CancellationError` if the task is cancelled or the process is dead.
     func resume() async throws {

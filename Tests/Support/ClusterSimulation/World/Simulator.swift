@@ -14,7 +14,7 @@ final class Simulator: TaskExecutor, @unchecked Sendable {
     let trace: Trace
     /// Whether the run is over; then all sleeps and calls end at once.
     private(set) var isStopped = false
-    /// Number of events, and of parts of tasks that ran.
+    /// The number of events and task jobs that have run so far.
     private(set) var stepCount = 0
     private let startOfTime: Int64
     private var ready: [UnownedJob] = []
