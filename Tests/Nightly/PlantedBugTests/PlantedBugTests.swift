@@ -17,7 +17,7 @@ import Testing
         Case(
             bug: .flushMarkedBeforeStored,
             faults: [.loss, .outages, .zoneLoss],
-            // All replicas have to lose the same window, which is rare; 78 is the first seed.
+            // The bug shows only if all replicas lose the same window, which is rare. Seed 78 is the first to find it.
             seeds: 78...180
         ),
         Case(bug: .forgottenTooEarly, faults: [.crashes]),

@@ -6,7 +6,9 @@ import Synchronization
 import Telemetry
 import TestSupport
 
-/// A new PostgreSQL store that can refuse access to a table, with a log for the warnings of a service that watches it.
+/// A new PostgreSQL store in which a test can revoke access to a table.
+///
+/// It also records the warnings that the service under test logs.
 final class MissingGrant: Sendable {
     let store: PostgresStore
     let clock = ManualClock()

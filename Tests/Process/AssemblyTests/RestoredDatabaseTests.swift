@@ -13,13 +13,13 @@ import Testing
 @testable import Assembly
 @testable import Ingestion
 
-/// An ingester's keeper and a querier's follower on a real database that is replaced by an earlier copy.
+/// An ingester's `FlushKeeper` and a querier's `StoreFollower` on a real database that is replaced by an earlier copy.
 @Suite(
     .serialized,
     .enabled(if: ThrowawayPostgres.unavailableReason == nil, "PostgreSQL is not installed")
 )
 final class RestoredDatabaseTests {
-    /// The tests take turns on it, because one of them restarts it.
+    /// The server that all tests share; they run one at a time, because one of them restarts it.
     private static let server = Result { try ThrowawayPostgres.start(settings: ["fsync=off"]) }
 
     private let postgres: ThrowawayPostgres
@@ -67,7 +67,7 @@ final class RestoredDatabaseTests {
         try postgres.queryAsSuperuser("alter database \(name)_backup rename to \(name)")
     }
 
-    /// Each call is a new run on the same disk.
+    /// Returns a new keeper on the same directory, as after a restart of the ingester.
     private func keeper(
         keeping duration: Int64 = 900_000,
         on other: (any WorkerPool)? = nil
@@ -127,7 +127,7 @@ final class RestoredDatabaseTests {
         _ = try await keeper.publish(Self.block(2))
         _ = try await keeper.check()
         _ = try await follower.look()
-        // It gets no receipt.
+        // No check follows this block, so the keeper has no receipt (a database mark made after the commit) for it.
         _ = try await keeper.publish(Self.block(3))
         try restore()
 
@@ -310,7 +310,7 @@ final class RestoredDatabaseTests {
             "revoke execute on function pg_control_system() from public",
             url: url.replacing("//engram@", with: "//postgres@")
         )
-        // This also ends the connections that know the timeline.
+        // `backUp()` also closes the open connections, which already know the timeline.
         try backUp()
         try restore()
         _ = try await keeper().check()
@@ -324,7 +324,9 @@ final class RestoredDatabaseTests {
         await store.close()
     }
 
-    /// Flushes a block, and replaces the database by a copy from another timeline that has every mark.
+    /// Flushes a block, and simulates a failover.
+    ///
+    /// The database is replaced by a copy that is on another timeline, but has reached every `StoreMark`.
     private func failOver(losingBlock: Bool) async throws {
         let keeper = try keeper()
         _ = try await keeper.check()
@@ -356,7 +358,7 @@ final class RestoredDatabaseTests {
         #expect(try await numbers(in: guarded) == [1])
         #expect(follower.warning == nil)
 
-        // The same failover raises no second doubt.
+        // The ingester has checked its blocks since the failover, so a further term does not bring the warning back.
         try backUp()
         try restore()
         _ = try await follower.look()
@@ -431,7 +433,7 @@ final class RestoredDatabaseTests {
         let keeper = try keeper()
         let (follower, guarded) = follower(timeout: hasNewDisk ? 3_600_000 : 0)
         _ = try await keeper.check()
-        // In the backup, it has been dead for long.
+        // In the backup, the ingester's last heartbeat is an hour old.
         _ = try postgres.query(
             "update ring_members set heartbeat_at = now() - interval '1 hour'",
             url: url
@@ -499,7 +501,9 @@ final class RestoredDatabaseTests {
         await store.close()
     }
 
-    /// The ingester reads all of 5 large requests and cannot keep them, or it cannot read all of 1,001 small ones.
+    /// Exceeds the ingester's limits on deletion requests, either by size or by number.
+    ///
+    /// The ingester reads all 5 large requests, but cannot keep them all. It cannot even read all 1,001 small ones.
     @Test(arguments: [(count: 5, size: 1_000_000), (count: 1001, size: 1)])
     func `a lost deletion that the ingester had no room for is a loss`(
         count: Int,
@@ -532,7 +536,7 @@ final class RestoredDatabaseTests {
     @Test func `a deletion that becomes pending again is a possible loss`() async throws {
         let keeper = try keeper()
         let range = TimeRange(start: 5, end: 9)
-        // The acknowledged loss of an earlier failover must not hide it.
+        // An acknowledged loss from an earlier failover must not hide the new loss.
         try await store.record(DataLoss(repeatingDeletionOf: .anonymous, in: .all))
         #expect(try await store.acknowledge(loss: try await store.allLosses()[0].number))
         let deletion = try await store.order(["up"], of: .anonymous, in: range)
@@ -620,7 +624,8 @@ final class RestoredDatabaseTests {
         await store.close()
     }
 
-    /// Leaves the current term as a clock leaves it that was a day ahead and has been corrected.
+    /// Moves the current term's progress a day ahead, as if the database's clock had been a day fast and was then
+    /// corrected.
     private func moveProgressAhead() async throws {
         let term = try await store.status(advancing: .always).mark.term
         _ = try postgres.query(
@@ -649,7 +654,7 @@ final class RestoredDatabaseTests {
         _ = try await keeper.check()
         _ = try await follower.look()
         try FileManager.default.removeItem(atPath: directory)
-        // The new disk is older than the restore, but it lacks a block that the restore loses.
+        // The ingester starts on its new disk before the restore, but that disk lacks the block that the restore loses.
         if isInEarlierTerm { _ = try await self.keeper().check() }
         try restore()
         _ = try await self.keeper().check()

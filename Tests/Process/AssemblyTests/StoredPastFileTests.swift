@@ -12,7 +12,7 @@ import Testing
             #expect(file.take(before: 1) == nil)
             try file.write(past, after: 7)
             #expect(file.take(before: 8) == past)
-            // That run has ended without storing everything.
+            // If the run that took the file ends without storing everything, the run after it finds no file.
             #expect(file.take(before: 8) == nil)
         }
     }

@@ -8,7 +8,7 @@ import Testing
 @testable import Credentials
 @testable import OutgoingHTTP
 
-/// The settings of access, and the requests for a key set.
+/// The authentication settings, and the requests that fetch a key set.
 @Suite(
     .enabled(if: TestAuthority.unavailableReason == nil, "openssl is not installed"),
     .timeLimit(.minutes(2))

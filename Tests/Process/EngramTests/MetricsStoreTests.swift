@@ -165,7 +165,7 @@ import Testing
         }
     }
 
-    /// In a process of its own, because the working directory is that of all tests.
+    /// Runs in a process of its own, because all tests of a process share the working directory.
     @Test func `a relative path keeps its meaning when the working directory changes`() async {
         await #expect(processExitsWith: .success) {
             let files = FileManager.default

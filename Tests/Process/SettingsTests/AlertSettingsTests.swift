@@ -8,7 +8,7 @@ import Testing
 @testable import Machine
 @testable import Settings
 
-/// Where alerts go, as people write it.
+/// The settings that say where alerts are sent, in the forms in which users write them.
 @Suite struct AlertSettingsTests {
     @Test(arguments: [
         ("http://am:9093", "addresses http am 9093 "),

@@ -77,7 +77,8 @@ enum ConfigurationReference {
             """
     }
 
-    /// A line with the names of a limit in files; empty for other keys.
+    /// A list item with the names that a limit has in the configuration and overrides files; empty if `key` is not a
+    /// limit.
     private static func override(of key: ConfigurationKey) -> String {
         guard key.section == "limits", let limit = LimitKey.named(key.nameInSection) else {
             return ""
@@ -87,7 +88,7 @@ enum ConfigurationReference {
             "- Names in the configuration file and in [per-tenant overrides](../operation/limits.md): \(names)\n"
     }
 
-    /// The default, or one for each group of executables that have the same.
+    /// The key's default; if it differs between executables, each default with the executables that use it.
     private static func defaults(of key: ConfigurationKey) -> String {
         var groups: [(text: String, executables: [Executable])] = []
         for executable in key.executables {

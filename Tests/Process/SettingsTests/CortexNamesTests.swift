@@ -42,7 +42,7 @@ import Testing
     }
 
     @Test func `engram convert understands what is shown`() throws {
-        // Where 0 means something else in Cortex, it would be translated.
+        // For these limits, 0 means something else in Cortex and the conversion would translate it, so set them to 5.
         let limits = ["ingestion-rate", "ingestion-burst-size", "max-exemplars"].map {
             "--limits-\($0)=5"
         }
@@ -63,7 +63,7 @@ import Testing
         #expect(Self.values(again) == Self.values(loaded))
     }
 
-    /// Without the places that the values come from.
+    /// The configuration as Cortex YAML, without the trailing comments that say where each value comes from.
     private static func values(_ configuration: LoadedConfiguration) -> String {
         configuration.inForce.cortexYAML.replacing(#/ +# .*/#, with: "")
     }

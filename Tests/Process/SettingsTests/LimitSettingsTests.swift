@@ -54,7 +54,7 @@ import Testing
                     "limits.ingestion_rate", "limits.max_cache_freshness",
                 ]
             )
-            // A flag counts more than any spelling in the file.
+            // A flag overrides the file, whichever name the file uses for the limit.
             let flag = try load(.engram, ["--config", path, "--limits-max-series", "3"])
             #expect(flag.settings.limits.maxSeries == 3)
         }

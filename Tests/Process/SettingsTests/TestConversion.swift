@@ -16,7 +16,7 @@ extension CortexConversion {
         )
     }
 
-    /// The value of a key as the new configuration writes it, without quotes around it; nil if it has none.
+    /// The value of a key in the converted configuration, without surrounding quotes; nil if the key is not there.
     subscript(key: String) -> String? {
         let names = key.split(separator: ".")
         let start = "  \(names[1]): "

@@ -37,7 +37,7 @@ func withFile<Result>(_ text: String, _ body: (String) throws -> Result) throws 
     return try body(path)
 }
 
-/// The error of a start, with the path of a file replaced by `FILE`.
+/// Loads a configuration that must be refused, and returns the error, with the path of `file` replaced by `FILE`.
 func refusal(
     _ executable: Executable = .engram,
     _ arguments: [String] = [],

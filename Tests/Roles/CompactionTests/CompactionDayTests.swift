@@ -9,7 +9,7 @@ import Testing
         func day(_ tenant: TenantID, _ number: Int64) -> CompactionDay {
             CompactionDay(tenant: tenant, containing: number * CompactionDay.milliseconds)
         }
-        // The last one is merged first.
+        // The list is in reverse order: its last day is merged first.
         let days = [day(large, 3), day(large, 2), day(small, 2), day(small, 1), day(large, 1)]
         let sizes = [
             day(large, 1): 250, day(large, 2): 250, day(large, 3): 10, day(small, 1): 100,

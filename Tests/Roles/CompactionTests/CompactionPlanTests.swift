@@ -47,7 +47,7 @@ import Testing
         }
         #expect(jobs(1).isEmpty && jobs(7).isEmpty)
         #expect(jobs(8) == [.merge((0..<8).map { block(UInt64($0), hour: 2) }, level: 1)])
-        // The held block has not reached the level of a day.
+        // A held block below level 2 does not keep the other blocks from being merged into a level-2 block.
         let early = CompactionPlan(
             day: day,
             blocks: [block(1), block(2)],

@@ -62,7 +62,7 @@ import Testing
         }
     }
 
-    /// The store fails once at each of its calls.
+    /// Repeats the compaction once for each call to the store, and lets the store fail from that call on.
     @Test(arguments: FaultyStore.Moment.allCases)
     func `after a crash at any step queries find every sample once`(
         moment: FaultyStore.Moment
@@ -145,7 +145,7 @@ import Testing
                     for worker in workers { group.addTask { try await self.finish(worker) } }
                     try await group.waitForAll()
                 }
-                // Each may have stopped while another had the lease.
+                // A compactor stops when others hold the leases for the remaining work, so some work may be left.
                 try await finish(workers[0])
                 isDone.set()
                 for try await faults in group { #expect(faults.isEmpty) }

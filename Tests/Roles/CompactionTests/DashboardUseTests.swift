@@ -25,7 +25,7 @@ import Testing
         var visible: [LabelMatcher] = []
         var lookbackDelta: Int64?
 
-        /// With times that are multiples of the step, as Grafana sends them.
+        /// The query of this view, with a start and an end that are multiples of the step, as Grafana sends them.
         func request(now: Int64) throws -> QueryRequest {
             let end = end ?? now
             return QueryRequest(
@@ -43,7 +43,7 @@ import Testing
     @Test(arguments: [[1, 3], [3, 1]] as [[Int64]])
     func `zooming at the same step gives every step once`(hours: [Int64]) async throws {
         try await RecentResultTests.withGroup(1) { place, group in
-            // Now pieces of all lengths have the same version.
+            // After a restart, the pieces of the results cache have the same `SampleVersion`, whatever their length.
             try await group.restart(0)
             let querier = RecentResultTests.querier(place, group, Reads())
             let end = (group.now - Self.hour) / (15 * Self.minute) * (15 * Self.minute)
@@ -114,14 +114,14 @@ import Testing
             "sum by (zone) (rate(requests_total{zone!=\"z2\"}[5m]))", "temperature{zone=\"z0\"}",
             "topk(2, temperature > 10)",
             "count_over_time(temperature{zone=\"z1\"}[30m] offset 20m)",
-            // Has an info, because the name does not look like that of a counter.
+            // The result has an info annotation, because the metric's name does not look like that of a counter.
             "sum(rate(temperature[5m]))", "max_over_time(sum(temperature)[20m:2m])",
             "sum(temperature) - sum(temperature @ end())", "absent(temperature{host=\"host-13\"})",
             // Has a warning.
             "quantile(2, temperature)",
         ] + folders.map { "sum(files{folder=\"\($0)\"})" }
 
-    /// Changes the view as a person would, and says how.
+    /// Changes the view as a person would, and returns a description of the change.
     private static func act(
         on view: inout View,
         now: Int64,
@@ -133,7 +133,7 @@ import Testing
         view.visible = []
         switch Int.random(in: 0..<16, using: &random) {
         case 0..<4:
-            // These have pieces of 5, 15, 30 and 60 minutes.
+            // The results cache splits ranges of these lengths into pieces of 5, 15, 30 or 60 minutes.
             view.length = pick([1, 2, 3, 6, 7, 13]) * hour
             return "a zoom"
         case 4..<7:

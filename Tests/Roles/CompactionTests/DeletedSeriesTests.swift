@@ -113,7 +113,7 @@ import Testing
             )
             defer { group.close() }
             let node = Node(place: place, group: group)
-            // The sample of another tenant keeps all segments of the log.
+            // An unflushed sample of another tenant keeps all segments of the log from being deleted.
             let other = try TenantID("other")
             let labels: Labels = ["__name__": "up"]
             var batch = WriteBatch(tenant: other)
@@ -151,7 +151,7 @@ import Testing
             var restarted = expected
             restarted.seriesInMemory = 0
             #expect(try await node.traces() == restarted)
-            // The same sample is no duplicate any more.
+            // After the deletion, the same sample can be written again, and is not dropped as a duplicate.
             try await node.write("junk", at: [Self.now])
             try await node.group.restart(0)
             #expect(try await node.names() == expected.names + ["junk"])

@@ -86,7 +86,7 @@ import Testing
             #expect(try await place.faults(left, place.querier()).isEmpty)
             let done = try await place.store.deletions(of: .anonymous, limit: 1)
             #expect(done.map(\.number) == [order.number] && done.map(\.phase) == [.done])
-            // The copies on replicas are counted too.
+            // `removedSamples` counts each replica's copy of a sample, so it may exceed `lost`.
             #expect(done[0].removedSamples >= lost)
             // Queries no longer need to hide samples.
             #expect(
@@ -114,7 +114,7 @@ import Testing
             try await place.store.advance(deletion, to: .stored)
             for block in later.blocks { try await place.store.publish(block) }
             #expect(try await place.faults(later.expected, place.querier()).isEmpty)
-            // The blocks are not merged before the first one has lost its samples.
+            // The compactor must remove the deleted samples from the first block before it merges the two blocks.
             let pass = try await Self.compactor(place.store).runPass()
             #expect(pass.failures.isEmpty)
             #expect(try await place.faults(later.expected, place.querier()).isEmpty)

@@ -104,7 +104,7 @@ final class FaultyStore: BlockMaintenance, LeaseStore, DeletionStore {
         }
     }
 
-    /// Not counted, because it depends on time when it is called.
+    /// Does not count as a call, because timing decides when a lease is renewed.
     func renewLease(_ lease: Lease, lasting: Duration) async throws {
         if isDead { throw Death() }
         try await store.renewLease(lease, lasting: lasting)

@@ -47,7 +47,7 @@ final class IngesterGroup: IngesterDirectory {
 
     func advance(by milliseconds: Int64) { state.withLock { $0.now += milliseconds } }
 
-    /// Those that are not away.
+    /// The ingesters that are not away.
     var ingesters: [Ingester] {
         state.withLock { state in
             state.members.indices.filter { $0 != state.away }.map { state.members[$0].ingester }
@@ -71,7 +71,7 @@ final class IngesterGroup: IngesterDirectory {
         }
     }
 
-    /// - Parameter number: Nil if all are there again.
+    /// - Parameter number: The ingester that is away from now on; nil if none is.
     func setAway(_ number: Int?) { state.withLock { $0.away = number } }
 
     /// Appends samples of one series.

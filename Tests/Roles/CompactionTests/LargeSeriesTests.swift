@@ -40,7 +40,9 @@ import Testing
         try await group.write(["__name__": "z"], [(start, 1)])
     }
 
-    /// The number of histograms and the sum of their sums, read ten at a time by queries that cannot hold all.
+    /// Returns the number of histograms and the total of their sums.
+    ///
+    /// Each query reads ten histograms, because all of them together exceed its memory limit.
     private static func totals(
         _ group: IngesterGroup,
         _ store: EmbeddedStore

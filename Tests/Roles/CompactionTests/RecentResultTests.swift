@@ -19,7 +19,7 @@ import Testing
         "sum by (zone) (rate(requests_total[5m]))", "avg(temperature)",
         "sum(avg by (zone) (temperature))", "avg_over_time(temperature[30m])",
         "topk(3, temperature > 10)", "stddev(temperature offset 20m)",
-        // Has an info, because the name does not look like that of a counter.
+        // The result has an info annotation, because the metric's name does not look like that of a counter.
         "sum(rate(temperature[5m]))",
         "max_over_time(sum(temperature)[20m:2m])",
     ]
@@ -89,7 +89,7 @@ import Testing
         }
     }
 
-    /// Changes the samples or where they are, and says how.
+    /// Makes a random change to the samples or to where they are stored, and returns a description of the change.
     static func change(
         _ place: StoreFixture,
         _ group: IngesterGroup,
@@ -152,7 +152,7 @@ import Testing
         let times = stride(from: start, to: group.now, by: 15_000)
         for number in 0..<12 {
             let step = Double(number + 1) / 7
-            // Their sums are not exact.
+            // The values are fractions, so that summing them causes rounding errors.
             let counter = times.map { (time: $0, value: Double($0 % 40_000_000) / 1000 * step) }
             try await group.write(labels("requests_total", number), counter)
             let gauge = times.map { (time: $0, value: sin(Double($0) * step) * 20) }

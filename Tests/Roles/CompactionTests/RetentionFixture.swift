@@ -14,7 +14,7 @@ extension RetentionPolicy {
     static let day: Int64 = 86_400_000
     static let parse: Parse = { try Parser.parseSelector($0).matchers }
 
-    /// Periods in days; changes wait for a day.
+    /// A policy whose periods are given in days, with a change delay of one day.
     static func days(_ rules: [(String, Int)] = [], others: Int) -> RetentionPolicy {
         RetentionPolicy(
             rules: rules.map { selector, days in

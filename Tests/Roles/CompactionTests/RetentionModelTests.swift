@@ -11,7 +11,7 @@ import Testing
 
 @testable import StorageFixtures
 
-/// Queries and compaction beside a plain model, while policies change and time passes.
+/// Compares queries and compaction with a simple model, while policies change and time passes.
 @Suite(.timeLimit(.minutes(3))) struct RetentionModelTests {
     private typealias Times = [Labels: [Int64]]
 
@@ -113,7 +113,8 @@ import Testing
             )
             #expect(Set(counted) == Set(expected.keys))
 
-            // At the cutoff of the longest period, as at the start of any range, listings include whole blocks.
+            // Listings include whole blocks at the start of a range, and the cutoff of the longest period acts as such
+            // a start. So they may also show series that expired at that cutoff up to a day ago.
             let most = kept(slack: Self.day).keys
             func check(_ found: [String], _ texts: (Labels) -> [String]) {
                 #expect(Set(found).isSuperset(of: expected.keys.flatMap(texts)), "\(selector)")

@@ -76,7 +76,7 @@ import Testing
             RetentionHistory(entries: last?.entries ?? [], now: day * Self.day).recording(policy)
         }
         let settled = history(history(nil, old, day: 1), old, day: 2)
-        // The process was away for long; the delay still begins with the change.
+        // Nothing was recorded between day 2 and day 9. The delay still counts from the change on day 9.
         let changed = history(settled, new, day: 9)
         let earlier = try changed.holdingBack(new, parse: RetentionPolicy.parse)
         #expect(earlier.map(\.until) == (waits ? [10 * Self.day] : []))

@@ -11,7 +11,7 @@ import Testing
 @testable import Querying
 @testable import StorageFixtures
 
-/// A tenant with ten days of a pod and of a sum, which keeps pods for four days.
+/// A tenant with ten days of samples in two series, `pod` and `sum`, and a rule that keeps `pod` for four days.
 @Suite(.timeLimit(.minutes(3))) struct RetentionTests {
     private static let (hour, day) = (DayFixture.hour, RetentionPolicy.day)
     private static let pod: Labels = ["__name__": "requests", "pod": "a"]
@@ -99,7 +99,7 @@ import Testing
             try await world.compact()
             #expect(counts(try await world.storedTimes()) == [6, 20])
             #expect(world.state.withLock { $0.checkedCount } == 7)
-            // Also while a change is pending, and when it is taken back.
+            // No block is read again while a change of the policy is pending, or when that change is undone.
             for policy in [
                 Self.short, .days([("requests", 2), ("total", 3)], others: 9), Self.short,
             ] {

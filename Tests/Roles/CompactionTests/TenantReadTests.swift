@@ -82,7 +82,7 @@ import Testing
         guard isFlushed else { return }
         for (number, ingester) in group.ingesters.enumerated() {
             #expect(await ingester.flushAll().failures.isEmpty)
-            // Exemplars stay in memory after their flush, and would answer for the blocks.
+            // Exemplars stay in memory after a flush. Restart the ingester, so that reads get them only from blocks.
             try await group.restart(number)
         }
     }
@@ -155,7 +155,7 @@ import Testing
             return ReadAnswer(value: Int(sum), warnings: result.warnings)
         case .series: return try await lists.series(list).map(\.count)
         case .firstSeries:
-            // The hidden series would be the first one.
+            // The hidden series comes first in the list, so the limit of 1 would return it if the rule were ignored.
             let first = ListRequest(of: tenants, matching: [metric], in: range, limit: 1)
             return try await lists.series(first).map {
                 $0.isEmpty ? 0 : $0[0].value(of: "n") == "kept" ? 1 : 2

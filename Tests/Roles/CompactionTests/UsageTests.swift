@@ -32,7 +32,7 @@ import Testing
         }
     }
 
-    /// The number of series, and of different values; all series have the same number of samples.
+    /// Each metric with its numbers of series and of distinct values; all series have the same number of samples.
     private static let metrics: [(name: String, series: Int, values: UInt64)] = [
         ("a_noise", 300, .max), ("b_constant", 600, 1), ("c_small", 600, 16), ("d_rare", 1, 4),
         ("e_noise", 150, .max),

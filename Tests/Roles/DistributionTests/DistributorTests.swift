@@ -50,7 +50,10 @@ import Testing
         )
     }
 
-    /// The distributor looks at the fields of unknown series only, and a first sample of 0 has an unusual form.
+    /// Sends a first sample of 0, which clients encode without a value field.
+    ///
+    /// The request is repeated, because the distributor inspects the fields of a series only while the series is
+    /// unknown.
     @Test func `all samples of a known series are stored, whatever the first one is`() async throws
     {
         let cluster = TestCluster(ingesters: 1, replicationFactor: 1)
@@ -81,7 +84,7 @@ import Testing
             let batches = ingester.batches
             #expect(batches.count <= 2)
             let keys = batches.dropFirst().reduce(0) { $0 + $1.keys.count }
-            // At most the one new series.
+            // `keys` counts label bytes. After the first batch, only the labels of the one new series may be sent.
             #expect(keys < 100)
         }
         #expect(cluster.copies.count == 81)

@@ -43,7 +43,7 @@ import Testing
         #expect(outcome.metadataWritten == 30)
         var copies: [String: Int] = [:]
         for ingester in cluster.ingesters {
-            // With the samples of the series.
+            // Exemplars go to the same ingesters as the samples of their series.
             #expect(Set(ingester.exemplars.keys) == Set(ingester.samples.map(\.fingerprint)))
             for exemplars in ingester.exemplars.values { #expect(exemplars.count == 1) }
             for entry in ingester.metadata { copies[entry.name, default: 0] += 1 }
@@ -256,7 +256,7 @@ import Testing
                 state.refusedMetadata = [
                     "metric_7": .perTenantMetadataLimit, "metric_9": .perMetricMetadataLimit,
                 ]
-                // One refusal among several ingesters does not count.
+                // Only one ingester refuses `metric_3`, so a quorum keeps it, and this refusal is not reported.
                 if number == 0, factor > 1 {
                     state.refusedMetadata["metric_3"] = .perTenantMetadataLimit
                 }

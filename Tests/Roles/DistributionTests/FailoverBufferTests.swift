@@ -3,7 +3,7 @@ import Testing
 
 @testable import Distribution
 
-/// The forms that requests have in the failover buffer.
+/// Whether the failover buffer holds a request in decoded or in compacted form.
 @Suite struct FailoverBufferTests {
     private let start = HAReplicas.start
 

@@ -27,7 +27,7 @@ final class FakeIngester: IngesterClient {
         var refusedMetadata: [String: RefusalReason] = [:]
         /// The wrong answer to give instead of the right one.
         var answer: WriteAnswer?
-        /// Writes wait while it is closed.
+        /// While this is true, writes wait for `open()`.
         var isClosed = false
         var waiting: [CheckedContinuation<Void, Never>] = []
     }

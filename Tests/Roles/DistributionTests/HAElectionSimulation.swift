@@ -5,9 +5,9 @@ import Testing
 
 @testable import Distribution
 
-/// Some distributors that share a store, on virtual time.
+/// Simulates distributors that share a store, on virtual time.
 ///
-/// Replicas stop and return, and news takes time.
+/// Replicas stop and return, and each distributor learns of the others' changes only after a delay.
 @Suite struct HAElectionSimulation {
     /// One distributor: its election, its clock, and when it polls and writes.
     private struct Distributor {
@@ -16,7 +16,7 @@ import Testing
         var nextPoll: Int64
     }
 
-    /// The truth about a replica, which not every distributor knows.
+    /// A replica's true times of last request and newest stored sample, which a distributor may not know yet.
     private struct Truth {
         var receivedAt: Int64
         var storedSample: Int64
@@ -34,7 +34,7 @@ import Testing
         #expect(electionCount > 1)
     }
 
-    /// Timeouts that elect too early, and one that informs other distributors too late.
+    /// Tries two failover timeouts that are too short, and an update timeout that informs other distributors too late.
     @Test(arguments: ["silence", "samples", "telling"])
     func `the simulation finds wrong timeouts`(rule: String) throws {
         var settings = HATrackerSettings()
@@ -109,7 +109,8 @@ import Testing
                     )
                     if answer.isWritten {
                         if let last = elections.last, let old = truth[last.replica] {
-                            // Other distributors may not know requests of the last ticks yet.
+                            // Allow two ticks, because this distributor may not yet know of the latest requests to the
+                            // others.
                             let silence = now - old.receivedAt + 2 * Self.tick
                             require(
                                 silence > right.failoverTimeoutMilliseconds,

@@ -29,7 +29,7 @@ import Testing
         )
     }
 
-    /// An election of `a`, whose newest sample is that of the start.
+    /// Returns an election in which `a` is elected, and its newest sample has the timestamp `start`.
     private func elected() -> Known {
         let election = Known(cluster)
         #expect(election.adopt(row("a"), at: Self.start))
@@ -77,7 +77,7 @@ import Testing
     }
 
     @Test(arguments: [
-        // Silence and distance of samples, in milliseconds.
+        // How long `a` has been silent, and how far the newest sample of `b` is ahead of that of `a`, in milliseconds.
         (30_000, 30_001, false), (30_001, 30_000, false), (30_001, 30_001, true),
         (300_000, 30_000, false), (30_000, 300_000, false), (600_000, -5, false),
     ])
@@ -90,7 +90,7 @@ import Testing
         let decision = election.receive(
             from: "b",
             newestSample: Self.start + distance,
-            // Samples are never newer than their receipt.
+            // A sample is never newer than its time of receipt, so an election also needs `distance <= silence`.
             at: Self.start + silence,
             by: settings
         )
@@ -140,7 +140,8 @@ import Testing
         #expect(!election.adopt(row("a", version: 4), at: Self.start))
         #expect(!election.adopt(row("a", version: 5), at: Self.start))
         #expect(election.elected?.replica == "b")
-        // If the store has an older version than expected, it was restored, and the row counts.
+        // The exception is a row that is older than the version that a change expected (`insteadOf`). It shows that the
+        // store was restored, so it is adopted.
         #expect(!election.adopt(row("a", version: 4), insteadOf: 4, at: Self.start))
         #expect(election.adopt(row("a", version: 4), insteadOf: 5, at: Self.start))
         #expect(election.change(electing: "c").expectedVersion == 4)
@@ -267,7 +268,7 @@ import Testing
         #expect(first?.replica == "a" && first?.expectedVersion == 1)
         let told = row("a", version: 2, newestSample: Self.start, receivedAge: 20_004)
         #expect(!election.adopt(told, at: Self.start + 20_001))
-        // There was no request since then; small differences of ages do not matter.
+        // No request has arrived since the update, and the stored age differs by only 3 ms, so no update is due.
         #expect(election.refresh(at: Self.start + 90_000, jitter: 5000, by: settings) == nil)
         _ = election.receive(
             from: "a",

@@ -46,7 +46,7 @@ import Testing
         #expect(
             replicas.metrics.count("engram_distributor_ha_elections_total", "reason=first") == 1
         )
-        // Requests that no failover needs are not in the buffer.
+        // The failover buffer does not keep requests that no failover would need.
         #expect(replicas.distributors[0].haClusters.map(\.keptSize)[0] < 1000)
     }
 
@@ -76,7 +76,7 @@ import Testing
     {
         let replicas = HAReplicas()
         var writer = WireWriter()
-        // The labels are not sorted, so that the label is found only after sorting.
+        // The labels are out of order, so that the replica label is found only after sorting.
         writer.series([("cluster", "eu"), ("__replica__", "a"), ("__name__", "one")], [(start, 1)])
         writer.series([("zone", "z"), ("__name__", "two"), ("__replica__", "b")], [(start, 1)])
         writer.series([("__name__", "three"), ("job", "x")], [(start, 1)])
@@ -139,7 +139,7 @@ import Testing
 
     @Test func `each distributor replays its own part of the failover buffer`() async throws {
         let replicas = HAReplicas(distributors: 3)
-        // Each request goes to another distributor.
+        // Successive requests go to different distributors.
         let last = try await run(replicas, seconds: 400, until: 130) { second, replica in
             Int(second / 15 + (replica == "a" ? 0 : 1)) % 3
         }
@@ -162,7 +162,7 @@ import Testing
         #expect(replicas.store.history.last?.row.replica == "b")
         #expect(try await scrape("a", 50).isDeduplicated)
         #expect(try await scrape("a", 65).isDeduplicated)
-        // The other replica has been silent since 46 s.
+        // Replica `b` has been silent since second 46, so `a` is elected again.
         #expect(try await scrape("a", 80).samplesWritten == 3)
         let samples = await replicas.samples()
         #expect(samples.map { ($0.0 - start) / 1000 } == [0, 1, 16, 31, 46, 50, 65, 80])
@@ -179,7 +179,7 @@ import Testing
         var late = WireWriter()
         late.series(
             [("__name__", "up"), ("__replica__", "b"), ("cluster", "eu"), ("pod", "pod-0")],
-            // Before, at, and after the last sample of the other replica.
+            // Samples before, at and after the time of the last sample of `a`.
             [(start - 10, 9), (start, 9), (start + 10, 9), (start + 31_000, 9)]
         )
         let outcome = try await replicas.push(late, at: start + 31_000)
@@ -195,13 +195,13 @@ import Testing
         let replicas = HAReplicas()
         try await replicas.push(HAReplicas.scrape(by: "a", at: start), at: start)
         for second in stride(from: 60, to: 600, by: 15) as StrideTo<Int64> {
-            // Four minutes behind, and slowly catching up.
+            // The samples of `b` start four minutes behind the clock, and slowly catch up.
             let time = start + second * 1000 - 240_000 + second * 100
             let now = start + second * 1000
             let outcome = try await replicas.push(HAReplicas.scrape(by: "b", at: time), at: now)
             #expect(outcome.isDeduplicated == (time <= start + 30_000), "\(second)")
         }
-        // There is no gap after the last sample of the other replica.
+        // There is no gap after the last sample of `a`.
         let samples = await replicas.samples()
         #expect(zip(samples, samples.dropFirst()).allSatisfy { $1.0 - $0.0 <= 17_000 })
     }
@@ -273,7 +273,7 @@ import Testing
             }
             #expect(cause.contains("does not answer") && seconds > 0)
         }
-        // A name that could not be elected takes no memory.
+        // The election in the cluster "new" has failed, so the distributor keeps nothing about that cluster.
         #expect(replicas.distributors[0].haClusters.map(\.cluster) == [cluster])
         replicas.store.set(isAway: false)
         let outcome = try await replicas.push(HAReplicas.scrape(by: "b", at: time), at: time + 1)
@@ -495,7 +495,7 @@ import Testing
         }
         #expect(replicas.distributors.map { $0.haClusters.first?.replica } == ["b", "b"])
 
-        // The restored row is that of a, and older than what the distributors know.
+        // The restored row elects `a`, and is older than the row that the distributors know.
         replicas.store.restore(copy)
         try await replicas.tend(at: start + 141_000, polling: true)
         if byHand {

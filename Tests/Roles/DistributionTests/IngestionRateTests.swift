@@ -92,7 +92,7 @@ import Testing
             _ = try await push(50, to: cluster, Self.limits(100))
             return try await push(50, to: cluster, Self.limits(100))
         }
-        // At 25 a second, 50 are accepted again after two seconds.
+        // Each of the four distributors allows 25 samples a second, so a request with 50 has to wait two seconds.
         #expect(shared?.retryAfterSeconds == 2)
         #expect(shared?.distributorCount == 4)
         #expect(shared?.description.contains("shared by 4 distributors") == true)

@@ -38,7 +38,8 @@ import Testing
     @Test func `series are found in any order, among unknown and similar ones`() {
         var random = SeededGenerator(seed: 3)
         let known = KnownSeries(maximumSeries: 100_000)
-        // The second half differs in a bit that the index does not have.
+        // The second half of `all` differs from the first only in the lowest bit, which the tags of the hash index
+        // omit.
         let series = Self.series(0..<1500)
         let all = series + series.map { Fingerprint(high: $0.high, low: $0.low ^ 1) }
         for number in all.indices where number % 7 != 0 {
@@ -80,7 +81,7 @@ import Testing
         }
         known.note(large, sentTo: 1, tenant: seed, salt: 0)
         #expect(count(large, of: seed) == 30_000)
-        // More than fits: each round drops what was not used since.
+        // Write more series than fit, so that the cache repeatedly drops the series that were not used recently.
         for _ in 0..<3 { known.note(Self.series(0..<90_000), sentTo: 1, tenant: seed, salt: 0) }
         known.note(small, sentTo: 1, tenant: other, salt: 0)
         known.note(Self.series(0..<90_000), sentTo: 1, tenant: seed, salt: 0)

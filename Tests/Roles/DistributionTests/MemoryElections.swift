@@ -1,7 +1,7 @@
 import ClusterInterface
 import Synchronization
 
-/// The elections of a store in memory, with a clock that tests set.
+/// An in-memory store of HA elections, with a clock that tests set.
 final class MemoryElections: HATrackerStore {
     struct Election: Equatable {
         var row: HAElectionRow

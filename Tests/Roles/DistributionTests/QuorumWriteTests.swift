@@ -106,7 +106,9 @@ import Testing
         )
     }
 
-    /// Tries all answers of one to four replicas in all orders: the outcome is never wrong, and never late.
+    /// Tries all answers of one to four replicas in all orders.
+    ///
+    /// The outcome must be correct, and must be decided as soon as the missing answers cannot change it.
     @Test(arguments: 1...4)
     func `the outcome agrees with the definition as soon as it is certain`(replicas: Int) {
         let required = replicas / 2 + 1
@@ -133,7 +135,7 @@ import Testing
         case waiting, written, refused, failed
     }
 
-    /// The outcome that does not depend on the missing answers; waiting if it does.
+    /// The outcome that the answers in `seen` make certain; `.waiting` if the missing answers can still change it.
     private static func certain(_ seen: [Given], of replicas: Int, _ required: Int) -> Class {
         let acknowledged = seen.count { $0 != .failed }
         let stored = seen.count { $0 == .stored }

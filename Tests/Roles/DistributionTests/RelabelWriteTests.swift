@@ -269,7 +269,7 @@ import Testing
             )
         }
         #expect(cache.fates(of: sent, tenant: tenant, salt: 2).allSatisfy { $0 == nil })
-        // Other series replace it; series that are used stay.
+        // New series push the old ones out of the cache, except `sent[0]`, which is looked up in each round.
         for first in stride(from: UInt64(10_000), to: 30_000, by: 100) {
             cache.note(
                 (first..<first + 100).map { (fingerprint($0), .dropped) },

@@ -25,7 +25,7 @@ import Testing
         var limits = TenantLimits()
         limits.maxExemplars = 10
         let writeLimits = limits
-        // In the second request the series are known, which uses other code.
+        // Each request is sent twice, because the distributor takes a different code path once it knows the series.
         let clusters = (0..<2).map { _ in TestCluster(ingesters: 1, replicationFactor: 1) }
         for _ in 0..<2 {
             let first = try await clusters[0].push(one, limits: writeLimits)

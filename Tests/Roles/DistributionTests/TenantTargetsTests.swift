@@ -77,7 +77,7 @@ import Testing
         cluster.setUnhealthy([members[0]])
         let outcome = try await cluster.push(TestCluster.request(series: 20..<40), tenant: tenant)
         #expect(outcome.samplesWritten == 20)
-        // The shard does not grow: other tenants' ingesters stay out of it.
+        // The shard does not grow: no ingester from outside it replaces the unhealthy one.
         #expect(
             cluster.ingesters.indices.filter { !cluster.ingesters[$0].samples.isEmpty } == members
         )

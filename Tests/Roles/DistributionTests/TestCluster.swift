@@ -16,7 +16,7 @@ final class TestCluster: Sendable {
     private let view: View
     private let zones: Int
 
-    /// - Parameter zones: The number of zones; nil for one for each ingester.
+    /// - Parameter zones: The number of zones; nil gives each ingester a zone of its own.
     init(
         ingesters count: Int,
         replicationFactor: Int,
@@ -85,7 +85,7 @@ final class TestCluster: Sendable {
         try await push(compressed: writer.compressed, limits: limits)
     }
 
-    /// - Parameter body: A snappy block, said to be of remote write 2.0.
+    /// - Parameter body: A snappy block, which is sent as a remote write 2.0 request whatever it contains.
     func push(
         compressed body: [UInt8],
         limits: TenantLimits = TenantLimits()

@@ -38,7 +38,7 @@ private let now = TestCluster.now
     func `a refusal says what probably happened`(timestamp: Int64, fault: String) async throws {
         let cluster = TestCluster(ingesters: 1, replicationFactor: 1)
         let reason = timestamp > now ? "too_far_in_future" : "greater_than_max_sample_age"
-        // The second time the series is known, which uses other code.
+        // Send twice, because the distributor takes a different code path once it knows the series.
         for count in 0..<2 {
             var writer = WireWriter()
             writer.series([("__name__", "up")], [(now + Int64(count), 1), (timestamp, 1)])

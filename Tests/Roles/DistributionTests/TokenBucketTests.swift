@@ -26,7 +26,7 @@ import Testing
     {
         var bucket = TokenBucket(rate: 10, burst: 20, now: 0)
         #expect(bucket.take(120, rate: 10, burst: 20, now: 0) == nil)
-        // The debt of 100 and the one token.
+        // The wait covers the debt of 100 tokens and the requested token, at 10 tokens a second.
         #expect(bucket.take(1, rate: 10, burst: 20, now: 0) == 10.1)
         #expect(bucket.take(120, rate: 10, burst: 20, now: 0) == 12)
         #expect(bucket.take(120, rate: 10, burst: 20, now: 12_000) == nil)

@@ -76,7 +76,7 @@ import Testing
     }
 }
 
-/// Labels with bytes that no string has.
+/// Encodes labels from raw bytes, so that tests can use bytes that a `String` cannot hold.
 private enum SeriesKeyBytes {
     static func label(_ name: [UInt8], _ value: [UInt8]) -> [UInt8] {
         var key: [UInt8] = []

@@ -5,7 +5,7 @@ import Testing
 @testable import Ingestion
 
 @Suite struct CallbackTests {
-    /// During an outage of the database, each distributor makes such a call every second.
+    /// During an outage of the database, each distributor calls the ingester like this every second.
     @Test func `repeated calls of distributors need no more stack than the first`() {
         let ingester = Fixture().ingester
         let depths = Mutex<Set<Int>>([])

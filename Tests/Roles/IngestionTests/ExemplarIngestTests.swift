@@ -179,7 +179,7 @@ import WriteAheadLog
                     answered.increment()
                 }
             }
-            // The second one is a duplicate, and also waits for the record of the first one.
+            // The second write is a duplicate, but it too waits for the log record of the first write.
             try await eventually { fixture.log.waitingCount == 2 }
             #expect(answered.count == 0)
             fixture.log.release()
@@ -255,7 +255,7 @@ import WriteAheadLog
         fixture.clock.setWallClock(next + Fixture.flushDelay)
         _ = await fixture.ingester.flushDue()
         #expect(try stored(fixture.store).isEmpty)
-        // Waiting exemplars are in the log.
+        // The log keeps the segment with the exemplars that are still waiting for samples.
         #expect(fixture.log.records.map(\.segment).min() == 1)
         _ = try await fixture.ingester.write(
             batch(0..<3, samples: [next + 60_000], exemplars: [])
@@ -264,7 +264,7 @@ import WriteAheadLog
         _ = await fixture.ingester.flushDue()
         #expect(try stored(fixture.store) == [Fixture.labels(0): [Self.exemplar(next - 5)]])
         #expect(fixture.log.records.isEmpty || fixture.log.records.map(\.segment).min() ?? 0 > 1)
-        // An exemplar that is too far from any sample can be read as long as it is in memory.
+        // The exemplar of series 2 was too far from any sample to be stored, but can still be read from memory.
         #expect(try await memory(fixture)[Fixture.labels(2)] == [Self.exemplar(start)])
     }
 

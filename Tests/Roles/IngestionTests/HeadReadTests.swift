@@ -126,7 +126,7 @@ import Testing
         let ingester = try await Self.fixture((0..<3).map(Fixture.labels)).ingester
         let head = try #require(ingester.heads.existing(.anonymous))
         let count = Atomic(0)
-        // This would wait for ever if its own thread held the lock.
+        // The closure takes the head's lock, so a read that tested a value while holding that lock would deadlock.
         let matcher = try LabelMatcher(name: "__name__", operation: .matches, value: "[a-z_]+")
             .interruptible {
                 head.state.withLock { _ in count.add(1, ordering: .relaxed).newValue < 0 }

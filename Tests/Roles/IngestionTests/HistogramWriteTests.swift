@@ -20,7 +20,9 @@ import WriteAheadLog
         )
     }
 
-    /// A series with floats that have starts, and histograms between them; another with histograms only.
+    /// A batch with one series that has a histogram between two floats, and one series that has only histograms.
+    ///
+    /// Some of the samples have start timestamps.
     private func batch() -> WriteBatch {
         var batch = WriteBatch(
             tenant,

@@ -21,7 +21,7 @@ import Testing
                 _ = try await fixture.ingester.write(batch)
             }
         }
-        // Of four ingesters, each has half of the series if there are two copies.
+        // With four ingesters and two copies, each ingester's share of the global limit is half, so 4 of the 8 series.
         fixture.ingester.setRingShare(RingShare(ingesterCount: 4, replicationFactor: 2))
         #expect(
             fixture.ingester.limitUsage == [
@@ -52,7 +52,7 @@ import Testing
         fixture.clock.advance(by: .milliseconds(FlushBackoff.longest))
         _ = await ingester.flushDue()
         #expect(ingester.unstoredSince == next)
-        // A sample that comes late does not look as if it had waited since then.
+        // A late sample must not move `unstoredSince` back to the sample's old timestamp.
         _ = try await ingester.write(WriteBatch(.anonymous, Fixture.labels(2), [(start, 1)]))
         #expect(try #require(ingester.unstoredSince) > start + 1000)
         _ = await ingester.flushAll()

@@ -34,7 +34,7 @@ import Testing
         #expect(try await numbers(2) == first)
         try await write([(start, 1)])
         #expect(try await numbers(0) == old)
-        // Late, and between the others.
+        // An out-of-order sample in slot 1, between the slots that were written above.
         try await write([(start + slot + 5, 1)])
         #expect(try await numbers(1) != first)
         #expect(try await numbers(0) == old)

@@ -45,7 +45,7 @@ import WriteAheadLog
             ]
         )
         #expect(try await write(series(0..<3), to: fixture, at: 2) == WriteAnswer())
-        // Labels that could not help are not requested.
+        // The tenant is at its limit, so the ingester refuses an unknown series without asking for its labels.
         let unnamed = try await write(series(9..<10), to: fixture, at: 3, hasKey: false)
         #expect(unnamed.unknownRows.isEmpty)
         #expect(unnamed.refusals.map(\.reason) == [.perTenantSeriesLimit])
@@ -68,7 +68,7 @@ import WriteAheadLog
         let rows = series(0..<3) + series(0..<2, "other") + [["nameless": "1"]]
         let answer = try await write(rows, to: fixture)
         #expect(answer.refusals == [.init(row: 2, sample: 2, reason: .perMetricSeriesLimit)])
-        // The labels decide, so they are requested first.
+        // The limit depends on the metric name, so the ingester first asks for the labels of an unknown series.
         let unnamed = try await write(series(7..<8), to: fixture, hasKey: false)
         #expect(unnamed == WriteAnswer(unknownRows: [0]))
         let named = try await write(series(7..<8) + series(0..<2), to: fixture, at: 1)
@@ -103,7 +103,7 @@ import WriteAheadLog
             $0.maxGlobalSeriesPerMetric = 6
         }
         fixture.ingester.setRingShare(RingShare(ingesterCount: 4, replicationFactor: 3))
-        // Eight of the tenant, five of each metric.
+        // This ingester accepts eight series for the tenant, and five for each metric.
         let answer = try await write(series(0..<6) + series(0..<6, "other"), to: fixture)
         #expect(answer.refusals.map(\.row) == [5, 9, 10, 11])
         #expect(
@@ -124,7 +124,7 @@ import WriteAheadLog
     }
 
     @Test(arguments: [
-        // size, ingesters, zones → share of 12 series on three copies
+        // Shard size, ingesters, zones, and the expected share of a limit of 12 series with replication factor 3.
         (0, 12, 3, 3), (3, 12, 3, 12), (6, 12, 3, 6), (4, 12, 3, 6), (1, 12, 1, 12), (5, 12, 1, 8),
         (50, 12, 3, 3),
     ])
@@ -208,7 +208,7 @@ import WriteAheadLog
         let new = Fixture(log: log, limits: LimitsTable(defaults: limits), life: nil)
         new.ingester.beginReplay()
         new.ingester.setLife(.replaying)
-        // It is not known yet whether the last run had these series.
+        // During the replay, the ingester cannot know yet whether these series are new, so it accepts them.
         #expect(try await write(series(4..<8), to: new, at: 1) == WriteAnswer())
         try replay(old.log.records, into: new)
         #expect(await new.ingester.endArrivals().isLast)

@@ -3,7 +3,7 @@ import ProcessSupport
 import RemoteWrite
 import TestSupport
 
-/// Sends the requests of one tenant at their time, and repeats each until it is acknowledged, as Prometheus does.
+/// Sends one tenant's requests on schedule, and repeats each until it is acknowledged, as Prometheus does.
 struct ChaosWriter: Sendable {
     /// Counts of the responses.
     struct Outcome: Sendable {
@@ -11,7 +11,7 @@ struct ChaosWriter: Sendable {
         var durations: [Double] = []
         /// Refusals by status.
         var refusals: [Int: Int] = [:]
-        /// The first text of each status.
+        /// The body of the first refusal with each status.
         var texts: [Int: String] = [:]
         /// Connections that failed.
         var brokenConnections = 0
@@ -29,7 +29,7 @@ struct ChaosWriter: Sendable {
     let book: SampleBook
     let ports: [Int]
 
-    /// For how long the last request is repeated after the end, in seconds.
+    /// How long an unacknowledged request is retried after the stop flag is set, in seconds.
     private static let patience = 60.0
 
     /// Writes until the flag is set, and then repeats the last request until it is acknowledged, if that is possible.

@@ -23,7 +23,7 @@ extension EnduranceTests.RestoredStoreTests {
         let (writes, reads) = try load.run {
             try load.awaitWriters(report)
             try Self.awaitEpoch(2, in: cluster)
-            // The rows as a backup from before the second start has them.
+            // Simulate the restore of a backup from before the second start, when each ingester had epoch 1.
             try cluster.postgres.query(
                 "update ring_members set epoch = 1; update ring_epochs set epoch = 1",
                 url: cluster.storeURL

@@ -2,7 +2,8 @@ import Synchronization
 
 /// The samples that were sent for one tenant, and which of them were acknowledged.
 ///
-/// Request n has one sample of each series, at its own time. So repeating a request changes nothing.
+/// Each request has one sample of each series, with a timestamp that is fixed by the request's number. So repeating a
+/// request changes nothing.
 final class SampleBook: Sendable {
     static let seriesCount = 20
     /// Milliseconds between requests.

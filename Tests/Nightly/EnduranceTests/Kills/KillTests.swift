@@ -56,7 +56,8 @@ extension EnduranceTests.KillTests {
                 sleepSeconds(Double.random(in: 0...0.3, using: &random))
                 engram.killNow()
             }
-            // Two deaths during a flush would postpone it, unless this file is removed as the manual describes.
+            // After two crashes during a flush, the server postpones that flush. Removing this file, as the manual
+            // describes, makes the server retry at once.
             try? FileManager.default.removeItem(atPath: engram.folder.file("data/running-flushes"))
             try engram.start()
             for (writer, first) in zip(writers, before) {
@@ -67,7 +68,7 @@ extension EnduranceTests.KillTests {
                 writers[index].skip()
             }
         }
-        // The flushes of the last round may have left nothing in the log.
+        // The last round may have flushed all samples, so send one more to give the next flush something to store.
         try writers[0].sendOne()
         try engram.flush()
         #expect(try engram.metric("engram_ingester_blocks_flushed_total") > 0)

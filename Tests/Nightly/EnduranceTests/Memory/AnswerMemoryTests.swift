@@ -6,13 +6,13 @@ import TestSupport
 import Testing
 
 extension EnduranceTests {
-    /// The memory of a process that sends far more than it may have in memory.
+    /// The memory use of a process whose responses are far larger than the data that it may hold in memory.
     @Suite(.timeLimit(.minutes(15))) struct AnswerMemoryTests {}
 }
 
 extension EnduranceTests.AnswerMemoryTests {
     private static let seriesCount = 4000
-    /// The labels of a series have 20 KB, nearly all of which they share, so that they take little memory.
+    /// 20 KB of labels that all series share, so that responses are large but the series take little memory.
     private static let text = (0..<10).map { ("text_\($0)", String(repeating: "x", count: 2000)) }
 
     private static func write(to engram: EngramProcess) throws {
@@ -75,7 +75,7 @@ extension EnduranceTests.AnswerMemoryTests {
             #expect(numbers[1] > count * 20_000)
             return try engram.peakSize()
         }
-        // The larger answer has 72 MB more. Its buffers take up to 6 MB more.
+        // The second response is 72 MB larger than the first, but its buffers take at most 6 MB more.
         #expect(peaks[1] - peaks[0] < 16_000_000, "\(peaks)")
     }
 }

@@ -42,7 +42,7 @@ extension EnduranceTests.ListMemoryTests {
                         try (0..<3).map { _ in try queries.get("/api/v1/" + path, parameters) }
                     }
                 }
-                // Which of them get the memory depends on their order.
+                // The order of the requests decides which of them get memory, so check only the reason of each failure.
                 for answer in try clients.flatMap({ try $0.join() }) where !answer.isSuccess {
                     #expect(answer.text.lowercased().contains("memory"), "\(path): \(answer.text)")
                 }

@@ -12,7 +12,7 @@ extension EnduranceTests {
 extension EnduranceTests.QueryMemoryTests {
     @Test func `large queries are refused within the memory, and small ones are answered`() throws {
         let engram = try EngramProcess.single(["--process-memory", "256MiB"])
-        // The labels of a series have 20 KB, nearly all of which they share.
+        // Each series has 20 KB of labels, nearly all of which are the same in all series.
         let text = (0..<10).map { ("text_\($0)", String(repeating: "x", count: 2000)) }
         let now = Moment.now
         for first in stride(from: 0, to: 4000, by: 50) {

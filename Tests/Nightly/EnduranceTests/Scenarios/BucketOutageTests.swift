@@ -41,7 +41,7 @@ extension EnduranceTests.BucketOutageTests {
 
         server.kill()
         try restart(engram)
-        // From the disk cache, and from the database.
+        // The 11-day-old block is read from the disk cache, and the 4-day-old block from the database.
         for age: Int64 in [11, 4] { #expect(try ask(daysAgo: age, engram).text.contains(#""48""#)) }
         let refused = try ask(daysAgo: 10, engram)
         #expect(
@@ -142,7 +142,9 @@ extension EnduranceTests.BucketOutageTests {
         }
     }
 
-    /// Both read the moved blocks: the export has their samples, and the import finds that none is new.
+    /// Checks that export and import both read the blocks that were moved to the bucket.
+    ///
+    /// The export must contain their samples, and importing that export must add no block.
     private func exportAndImport(_ engram: EngramProcess, _ store: [String]) throws {
         let file = engram.folder.file("export.json")
         let exported = try CommandRun([

@@ -20,7 +20,7 @@ extension EnduranceTests.ClusterFaultTests {
         try load.run(atLeast: 0.5)
         let victim = cluster.ingesters[2]
         victim.pause()
-        // Longer than distributors need to notice it, and shorter than the heartbeat timeout.
+        // Four seconds are enough for distributors to notice the hang, but less than the heartbeat timeout.
         try load.run(atLeast: 4)
         try load.expectNoRefusal("while one hangs")
         try load.check("one hangs")

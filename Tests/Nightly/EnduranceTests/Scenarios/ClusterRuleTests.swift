@@ -35,12 +35,13 @@ extension EnduranceTests.ClusterRuleTests {
         try Self.awaitNewSamples(in: other)
         try victim.start()
         try Self.awaitShares(of: cluster.queriers)
-        // It hands its groups over.
+        // A querier that stops gracefully hands its groups over.
         #expect(try other.stop() == 0)
         try Self.awaitShares(of: [victim])
         try Self.awaitNewSamples(in: victim)
         try Self.awaitHealth(in: [victim])
-        // How long the steps above take depends on when the leases were renewed.
+        // The duration of the steps above depends on when the leases were renewed, so the groups may not have been
+        // evaluated often enough yet.
         try eventually(within: 60, "more than 30 evaluations of each group", every: 0.3) {
             try Self.series(in: victim).allSatisfy { ($0.values?.count ?? 0) > 30 }
         }
@@ -103,7 +104,8 @@ extension EnduranceTests.ClusterRuleTests {
                 ).count == 2
             }
         }
-        // A group that is just being handed over would wait for the database.
+        // Leave only one querier, so that no group is being handed over when the database stops. Such a group would
+        // wait for the database.
         #expect(try cluster.queriers[1].stop() == 0)
         let stopped = Moment.now
         try send(0, until: "the takeover") {
@@ -122,7 +124,7 @@ extension EnduranceTests.ClusterRuleTests {
         (try? querier.queries(tenant: tenant).get("/api/v1/rules").text) ?? querier.log
     }
 
-    /// Waits until the queriers evaluate all groups, and each of them some.
+    /// Waits until the queriers together evaluate all groups, and each querier evaluates at least one.
     private static func awaitShares(of queriers: [EngramProcess]) throws {
         try eventually(within: 60, "equal shares", every: 0.3) {
             let counts = queriers.map { (try? $0.metric("engram_rules_groups")) ?? 0 }

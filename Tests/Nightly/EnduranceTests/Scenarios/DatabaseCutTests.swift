@@ -5,7 +5,9 @@ import TestSupport
 import Testing
 
 extension EnduranceTests {
-    /// The database is on another host, because a broken loopback connection is noticed at once.
+    /// Tests with a database that is unreachable or slow to reach.
+    ///
+    /// The database runs on another host, because a process would notice a broken loopback connection at once.
     @Suite(.enabled(if: ThrowawayPostgres.unavailableReason == nil, "PostgreSQL is not installed"))
     struct DatabaseCutTests {}
 }
@@ -32,8 +34,8 @@ extension EnduranceTests.DatabaseCutTests {
             heartbeatTimeout: "3s",
             ownsPostgres: true
         )
-        // Nothing is known of samples from before the first start, and they may be 12 s ahead. The queries below reach
-        // back 2 s.
+        // The ingesters know nothing about samples from before their first start, whose timestamps may be up to 12 s
+        // after that start. The queries below reach back 2 s, so wait until their range is past those timestamps.
         sleepSeconds(15)
         for process in cluster.ingesters + cluster.queriers { #expect(try process.stop() == 0) }
         try cluster.start()
@@ -45,12 +47,13 @@ extension EnduranceTests.DatabaseCutTests {
         try load.run {
             // Only the first query has to find out that the database is away.
             try Self.expectRecentSample(in: cluster)
-            // A later one that waited for the database would never be that quick; a busy machine only needs more attempts.
+            // Later queries must not wait for the database; one that did would take more than 2 s. A busy machine can
+            // be that slow too, so try several times.
             try eventually(within: 60, "write and query that do not wait for the database") {
                 try ContinuousClock().measure { try Self.expectRecentSample(in: cluster) }
                     < .seconds(2)
             }
-            // Longer than the heartbeat timeout.
+            // Make the outage last longer than the heartbeat timeout.
             sleepSeconds(4)
             try host.connect()
             sleepSeconds(4)
@@ -84,7 +87,7 @@ extension EnduranceTests.DatabaseCutTests {
         ])
         var body = WriteRequestEncoder()
         body.add(["__name__": "recent"], timestamp: Moment.now, value: 1)
-        // One answer of the database takes 0.3 s, so none of the quicker writes has waited for one.
+        // A round trip to the database takes 0.3 s, so a write that is quicker than that has not waited for it.
         var quickCount = 0
         try eventually(within: 60, "20 writes that do not wait for the database") {
             let began = ContinuousClock.now

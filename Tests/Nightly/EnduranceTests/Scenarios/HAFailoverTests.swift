@@ -25,7 +25,7 @@ extension EnduranceTests.HAFailoverTests {
     private struct Replica {
         let name: String
         let port: Int
-        /// Milliseconds since the Unix epoch, of the first scrape.
+        /// The time of the first scrape, in milliseconds since the Unix epoch.
         let start: Int64
         private(set) var statuses: [Int: Int] = [:]
         /// The time of the last scrape that was answered.
@@ -90,8 +90,7 @@ extension EnduranceTests.HAFailoverTests {
                 return replica
             }
         }
-        // Each replica sends to another distributor. The distributors learn of each other's elections only from the
-        // store.
+        // The two replicas send to different distributors, which learn of each other's elections only from the store.
         let ports = cluster.distributors.map(\.port)
         let first = background(Replica("one", port: ports[0], start: start), stopFirst)
         try eventually(within: 30, "election of the first") {

@@ -21,7 +21,8 @@ extension EnduranceTests.RetentionTests {
             try folder.write("overrides: {red: {\(limits)}}\n", to: "next.yaml")
             try #require(rename(folder.file("next.yaml"), folder.file("overrides.yaml")) == 0)
         }
-        // The rest is kept for less time than the sums, and the import must not cut those.
+        // The default retention is 10 days, but the rule keeps the imported series for a year. So the import must not
+        // drop their older samples.
         try set("retention: 10d, retention_rules: [{selector: '{job=\"a\"}', period: 1y}]")
         let limits = [
             "--auth-mode", "header", "--limits-overrides-file", folder.file("overrides.yaml"),
@@ -109,7 +110,8 @@ extension EnduranceTests.RetentionTests {
             try !CommandRun(doctor).text.contains("shorter retention")
         }
 
-        // A mistake in the file may be an attempt to take the change back.
+        // Change the retention, and then save an invalid overrides file. That file may be a failed attempt to undo the
+        // change, so the compactor must remove nothing, even after the delay.
         try set("retention_change_delay: 8s, retention_rules: \(Self.rules)")
         try eventually(within: 60, "the second change") {
             try status().contains(/pending: .* on\.\n/)

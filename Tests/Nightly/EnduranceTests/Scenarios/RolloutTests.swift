@@ -3,7 +3,7 @@ import TestSupport
 import Testing
 
 extension EnduranceTests {
-    /// Ingesters that are stopped by something that knows only `/ready`.
+    /// Stops and restarts of ingesters by a supervisor that sees only their `/ready` endpoint.
     @Suite(.timeLimit(.minutes(10))) struct RolloutTests {}
 }
 
@@ -32,7 +32,7 @@ extension EnduranceTests.RolloutTests {
         try load.check("restart")
         #expect(cluster.ingesters.count { $0.wholeLog.contains("waiting until the ring can") } >= 2)
 
-        // Without distributors and queriers, nobody waits for the five minutes.
+        // Once no distributor or querier is running, the ingesters do not wait for the five-minute leave timeout.
         for process in cluster.all { process.terminate() }
         #expect(try cluster.all.allSatisfy { try $0.exitStatus(within: 60) == 0 })
     }

@@ -110,7 +110,7 @@ extension EnduranceTests.RuleShareTests {
             #expect(answer.status == 200)
         }
         let evaluated = try engram.metric("engram_rules_evaluations_total") - before
-        // If each panel waited for the end of a rule, there would be one evaluation for each at least.
+        // If each of the 20 queries had waited for a rule to finish, there would be at least 20 evaluations.
         #expect(evaluated < 20, "\(evaluated)")
     }
 }

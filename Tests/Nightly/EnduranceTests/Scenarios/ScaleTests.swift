@@ -19,7 +19,7 @@ extension EnduranceTests.ScaleTests {
         let newer = try cluster.ingester("ingester-a", zone: "a")
         try load.run {
             try Self.replace(older, by: newer)
-            // Distributors learn of its address with their next read of the ring.
+            // Distributors learn the newer ingester's address when they next read the ring.
             try eventually(within: 60, "samples for the newer ingester", every: 0.05) {
                 try newer.metric("engram_ingester_samples_appended_total") > 0
             }

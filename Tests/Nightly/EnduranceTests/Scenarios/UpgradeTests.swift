@@ -24,7 +24,7 @@ extension EnduranceTests.UpgradeTests {
         for process in isReversed ? order.reversed() : order {
             let stage = process.executable.rawValue
             try load.run {
-                // One ingester leaves its log to the new version.
+                // Kill one ingester, so that the new version has to replay a log that the old version wrote.
                 if process === cluster.ingesters[1] {
                     process.killNow()
                 } else {
@@ -33,7 +33,7 @@ extension EnduranceTests.UpgradeTests {
                 process.releasedFolder = nil
                 try cluster.start()
             }
-            // No load balancer leads the writers past a distributor that is down.
+            // The test has no load balancer, so writes may fail while a distributor is down.
             if process.executable != .distributor { try load.expectNoRefusal(stage) }
             try load.check(stage)
         }

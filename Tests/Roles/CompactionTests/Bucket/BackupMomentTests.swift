@@ -9,7 +9,7 @@ import Testing
 @testable import Compaction
 @testable import StorageFixtures
 
-/// Backups and recoveries at each moment at which a process has written to the bucket.
+/// Recoveries from database backups that were made after each of a process's writes to the bucket.
 @Suite struct BackupMomentTests {
     enum Work: CaseIterable {
         case move, merge, deletion, `import`
@@ -44,7 +44,7 @@ import Testing
         }
     }
 
-    /// The restored catalog retires the staged results of the work, while the bucket marks their parents as retired.
+    /// The restored catalog retires the staged results of the merge, while the bucket marks their parents as retired.
     @Test func `objects that are marked as replaced by each other are recovered`() async throws {
         try await withEachBackup(during: .mergeInBucket) { restored, moment async throws in
             try await restored.recover()
@@ -153,7 +153,9 @@ import Testing
         }
     }
 
-    /// Makes a backup after each write to the bucket, and restores each one beside the bucket of the finished work.
+    /// Backs up the database after each write to the bucket during `work`, and runs `check` on each restored backup.
+    ///
+    /// Each check starts with the bucket as it was at the end of `work`.
     private func withEachBackup(
         during work: Work,
         _ check: (BucketScene, _ moment: Comment) async throws -> Void

@@ -217,7 +217,8 @@ import Testing
         }
     }
 
-    /// - Parameter location: The new bucket's location; reusing the first bucket's simulates a wrong endpoint.
+    /// - Parameter location: The location of the second bucket. Giving it the same location as the first bucket
+    ///   simulates a wrong endpoint.
     @Test(arguments: ["s3://memory", "s3://half"])
     func `no block moves into a bucket that lacks the earlier ones`(location: String) async throws {
         try await StoreFixture.with { place async throws in

@@ -12,7 +12,7 @@ import Testing
 @testable import Compaction
 @testable import StorageFixtures
 
-/// What merges and deletions take in the database and in the bucket, and what they do if the bucket fails.
+/// The space that merges and deletions use in the database and in the bucket, and what they do if the bucket fails.
 @Suite struct BucketCostTests {
     private func refuse(
         _ request: MemoryBucket.Request,
@@ -40,7 +40,7 @@ import Testing
         }
     }
 
-    /// - Parameter hasPauses: Whether each flush comes only after the quiet time.
+    /// - Parameter hasPauses: Whether `quietTime`, the wait for more late samples, ends between one flush and the next.
     @Test(arguments: [1, 40], [true, false])
     func `late samples keep the bucket within three times the live bytes`(
         seriesCount: Int,

@@ -25,7 +25,7 @@ struct BucketScene {
         storeSamples: { _ in }
     )
 
-    /// Late samples do not wait, and released objects stay.
+    /// The bucket, set up so that late samples are merged without a wait, and released objects are kept for an hour.
     var managed: ManagedBucket {
         place.managed(bucket) { ($0.quietTime, $0.keepingTime) = (.zero, .seconds(3600)) }
     }
@@ -104,7 +104,7 @@ struct BucketScene {
         for labels in expected.keys where series.map({ DayFixture.labels($0) == labels }) ?? true {
             expected[labels]?.removeAll(where: range.contains)
         }
-        // Two requests of one millisecond would be the same.
+        // Two equal requests made in the same millisecond would have the same name in the bucket, so shift their times.
         try await place.store.write(.allTenants) {
             _ = try $0.execute(
                 "update deletions set requested_at = requested_at + number where number = \(deletion.number)"
@@ -124,7 +124,9 @@ struct BucketScene {
         ).runPass()
     }
 
-    /// Does all that servers would do in time.
+    /// Does the background work that servers would eventually do.
+    ///
+    /// It compacts, moves blocks to the bucket, removes retired blocks, and describes the catalog in the bucket.
     func settle() async throws {
         #expect(try await compact().failures == [])
         _ = try await BlockMover(BlockUploader(managed)).moveDueBlocks { _ in }
@@ -160,7 +162,7 @@ struct BucketScene {
         return copy
     }
 
-    /// Runs `body` with the same bucket and a backup, or an empty store.
+    /// Runs `body` with the same bucket and another store, which is the given backup, or empty if `backup` is nil.
     func withSuccessor(
         _ backup: String?,
         _ body: (inout BucketScene) async throws -> Void
@@ -178,7 +180,7 @@ struct BucketScene {
         await store.close()
     }
 
-    /// Runs a recovery while the bucket answers only some requests besides listings.
+    /// Runs a recovery during which the bucket fails after `count` requests; listings are not counted and never fail.
     ///
     /// - Returns: Whether the recovery has finished.
     @discardableResult

@@ -15,7 +15,7 @@ import Testing
 @Suite struct CatalogRecoveryTests {
     private static let day = 24 * DayFixture.hour
 
-    /// Writes, deletes and writes the same samples again, and does a part of the work of servers.
+    /// Runs random steps of writes, deletions and background work; a write may repeat samples that were deleted.
     private func live(
         _ scene: inout BucketScene,
         steps: Int,

@@ -126,7 +126,8 @@ import Testing
         }
     }
 
-    /// Three imports and two merges leave five objects, and the base-4 digits of `combination` choose their harms.
+    /// Three imports and two merges leave five objects, and each base-4 digit of `combination` selects the `Harm` for
+    /// one.
     ///
     /// The last combination is left out, because it leaves an empty bucket.
     @Test(
@@ -139,7 +140,8 @@ import Testing
         combination: Int
     ) async throws {
         try await BucketScene.with { scene async throws in
-            // Each import fills another hour. It is larger than the ones before, so that it is merged with them.
+            // Each import fills a different hour, and is larger than the earlier imports, so that it is merged with
+            // them.
             var objects: [(key: String, hours: Set<Int64>)] = []
             for hour: Int64 in 0..<3 {
                 let block = try await scene.uploadImport(
@@ -173,7 +175,8 @@ import Testing
                 #expect(try await restored.faults == [])
                 let reportedCount = report.failedCount + report.undescribedCount
                 if !needed.isEmpty { #expect(reportedCount > 0) }
-                // The last object has all samples.
+                // If the last object, which has all samples, is intact and no object is gone, there is nothing to
+                // report.
                 if combination >> 8 == 0, harmed[.gone] == nil { #expect(reportedCount == 0) }
             }
         }

@@ -15,7 +15,7 @@ import Testing
 @Suite struct OwnershipTests {
     private static let interval: Int64 = 300_000
 
-    /// A database that looks at the mark once in each interval.
+    /// A database that reads the bucket's `OwnerMark` once in each interval.
     private struct Database {
         var identity = DatabaseIdentity(origin: "a", term: "1")
         var text = ""

@@ -36,7 +36,7 @@ import Testing
             let expected = try await retentions(of: scene)
             try await scene.withSuccessor(backup) { second async throws in
                 if backup != nil {
-                    // The restored database writes its earlier times before anybody recovers it.
+                    // Before the recovery, the restored database writes its policies to the bucket with outdated times.
                     _ = try await BucketOwner(second.managed).takeOver()
                     try await second.settle()
                 }

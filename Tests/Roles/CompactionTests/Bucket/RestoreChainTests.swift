@@ -98,7 +98,8 @@ import Testing
         }
         for step in 1...Int.random(in: 1...Self.stepCount, using: &random) {
             try await work(&scene, number: generation * Self.stepCount + step, &history, &random)
-            // A recovery may store a rewritten block in the database, and only its old object survives the next loss.
+            // A recovery may store a rewritten block in the database. If that database is lost, only the block's old
+            // object survives. So sweep only when all blocks are in the bucket.
             if complication == .removal, Bool.random(using: &random),
                 try await scene.blocks.allSatisfy({ $0.objectKey != nil })
             {
@@ -138,7 +139,7 @@ import Testing
         }
     }
 
-    /// Runs a recovery while one object is damaged, checks that it hides nothing, and repairs the object.
+    /// Runs a recovery while one object is damaged, checks that no samples are lost silently, and repairs the object.
     private func recoverWithDamagedObject(
         _ scene: BucketScene,
         _ generator: SeededGenerator
@@ -150,7 +151,7 @@ import Testing
         scene.bucket.objects.withLock { $0[key]?[index] ^= 1 }
         defer { scene.bucket.objects.withLock { $0[key] = intact } }
         do {
-            // A query that reads the damaged object fails, which is not silent either.
+            // If the recovery reports no failure, queries must return the right samples, or fail on the damaged object.
             if try await scene.recover().failedCount == 0, let faults = try? await scene.faults {
                 #expect(faults == [], "the recovery has not reported \(key)")
             }

@@ -40,7 +40,8 @@ import Testing
             try await scene.settle()
             try await scene.withSuccessor(backup) { restored in
                 try await restored.recover { $0.undoesDeletions = true }
-                // It has been interrupted before its last step, and is repeated.
+                // Simulate that the recovery was interrupted before its last step, which writes the unconfirmed
+                // requests. Then repeat the recovery.
                 restored.bucket.objects.withLock {
                     $0 = $0.filter { !$0.key.contains("/unconfirmed/") }
                 }

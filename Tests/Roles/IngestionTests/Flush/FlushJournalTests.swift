@@ -29,7 +29,7 @@ import Testing
         )
     }
 
-    /// Adds a block in the term "a", and gives it a receipt with its time.
+    /// Adds a block in the term "a", and gives it a receipt whose `progress` is the block's start time.
     private func flush(_ record: BlockRecord, into journal: inout FlushJournal) {
         _ = journal.add(record, in: "a")
         let mark = StoreMark(term: "a", progress: record.range.start)

@@ -7,7 +7,7 @@ import WriteAheadLog
 
 @testable import Ingestion
 
-/// When samples are flushed, at the end of their window or before.
+/// When samples are flushed: at the end of their window, or earlier.
 @Suite(.timeLimit(.minutes(1))) struct FlushTriggerTests {
     let tenant = TenantID.anonymous
     let start = Fixture.start
@@ -21,7 +21,7 @@ import WriteAheadLog
             #expect(offset == FlushSchedule.offset(of: tenant, within: 300_000))
             perSecond[offset / 1000, default: 0] += 1
         }
-        // The average is 33.
+        // On average, each of the 300 seconds gets 33 tenants.
         #expect(perSecond.count == 300)
         #expect(perSecond.values.max() ?? 0 < 80)
         #expect(FlushSchedule.offset(of: tenant, within: 0) == 0)
@@ -65,7 +65,7 @@ import WriteAheadLog
         fixture.clock.setWallClock(start + 1000)
         _ = try await ingester.write(WriteBatch(tenant, Fixture.labels(1), [(start, 1)]))
         fixture.clock.setWallClock(start + 61_000)
-        // The head has accepted no samples before it was created.
+        // The age counts from the creation of the head, not from the sample's timestamp, which is a second earlier.
         #expect(ingester.unstoredAge == 60_000)
         let due = start + Fixture.window + Fixture.flushDelay
         fixture.clock.setWallClock(due)

@@ -5,7 +5,7 @@ import Testing
 
 @testable import Ingestion
 
-/// Flushes of a tenant whose samples lie in more windows than one turn stores.
+/// Flushes of a tenant whose samples lie in more windows than `CutPublisher.windowsPerTurn`.
 @Suite(.timeLimit(.minutes(2))) struct FlushTurnTests {
     private static let windowCount = 3 * CutPublisher.windowsPerTurn + 5
     private let fixture = Fixture()
@@ -39,7 +39,8 @@ import Testing
         let long = Task { await isUrgent ? ingester.flushAll() : ingester.flushDue() }
         while store.waitingCount == 0 { await Task.yield() }
         _ = try await ingester.write(WriteBatch(other, Fixture.labels(0), [(Fixture.start, 1)]))
-        // A running scheduled flush finds the new tenant itself; an urgent one lets another flush pass.
+        // A scheduled flush that is running picks up the new tenant itself. An urgent flush instead lets another flush
+        // run between its turns, so start one in that case.
         let short = Task { await isUrgent ? ingester.flushDue() : FlushReport() }
         while isUrgent, ingester.flusher.gate.waitingCount == 0 { await Task.yield() }
         store.open()

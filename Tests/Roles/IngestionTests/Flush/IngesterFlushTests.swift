@@ -206,7 +206,7 @@ import Testing
         try await write(fixture, [start], series: 5)
         fixture.clock.setWallClock(start + 2 * Fixture.window)
         _ = await fixture.ingester.flushAll()
-        // One millisecond too new to be removed: the series is still known without its key.
+        // The series is one millisecond too new to be removed, so a write without its key still succeeds.
         let batch = WriteBatch(
             tenant,
             [.init(labels: Fixture.labels(1), samples: [(start + 1, 1)], hasKey: false)]
@@ -235,7 +235,7 @@ import Testing
             #expect(seen == expected)
         }
         store.observe(before: look, after: look)
-        // The store would have a reference to the ingester, which has one to the store.
+        // Remove the closure afterwards, because it creates a reference cycle between the store and the ingester.
         defer { store.observe(before: {}, after: {}) }
         let report = await ingester.flushAll()
         #expect((report.blocks, report.failures.count) == (6, 0))

@@ -78,7 +78,7 @@ import WriteAheadLog
         #expect(try await SampleSet.memory(of: first.ingester, [Self.tenant]).count == 50)
         cluster.setClocks(first.clock.wallClock + 60_000)
         #expect(await first.ingester.flushDue() == FlushReport())
-        // No other ingester has stored anything in time.
+        // The other ingesters have not stored their shares in time, so this one stores the remaining series.
         cluster.setClocks(first.clock.wallClock + 60_000)
         #expect(await first.ingester.flushDue().samples == 50 - report.samples)
         #expect(try await SampleSet.memory(of: first.ingester, [Self.tenant]).count == 0)
@@ -95,7 +95,8 @@ import WriteAheadLog
         #expect(await cluster.members[2].ingester.flushAll() == FlushReport())
     }
 
-    /// Only a block whose publishing has succeeded is kept for a failover.
+    /// The ingester must publish again, because it keeps a block for a database failover only after a successful
+    /// publish.
     @Test(arguments: [false, true])
     func `a block whose commit got no answer is published again`(restarts: Bool) async throws {
         let cluster = Cluster(memberCount: 3)
@@ -210,7 +211,7 @@ private final class Cluster {
         )
     }
 
-    /// Samples of all blocks, copies counted.
+    /// The number of samples in all blocks; a sample that is in several blocks counts once for each.
     var storedSampleCount: Int { store.blocks.reduce(0) { $0 + $1.record.sampleCount } }
 
     func replicas(of series: Int) -> [Int] {

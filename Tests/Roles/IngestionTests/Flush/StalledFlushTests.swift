@@ -6,7 +6,7 @@ import Testing
 
 @testable import Ingestion
 
-/// What an ingester reports and repeats while the flushes of some tenants fail.
+/// What an ingester reports, and what it retries, while the flushes of some tenants fail.
 @Suite struct StalledFlushTests {
     private let fixture = Fixture()
 

@@ -48,7 +48,7 @@ import WriteAheadLog
 
     @Test func `new series wait before memory is full, and known ones are stored`() async throws {
         let fixture = Fixture { $0.maximumMemory = Self.limit }
-        // Nothing watches the memory here, as during a long flush.
+        // The test does not call `watchMemory()`, as if the ingester were busy with a long flush.
         let end = try await flood(fixture)
         #expect((Self.limit / 10 * 9..<Self.limit).contains(fixture.ingester.memorySize))
         #expect(
@@ -136,11 +136,12 @@ import WriteAheadLog
         for round in 0..<3 {
             fixture.clock.advance(by: .milliseconds(1000))
             let now = fixture.clock.wallClock
-            // Keeps all segments of the log.
+            // A second tenant writes to the same log as the flooding tenant.
             _ = try await fixture.ingester.write(Self.batch(small, 0..<5, at: now))
             end = try await flood(fixture, from: end)
             _ = await fixture.ingester.flushAll()
-            // These have the highest numbers, and are moved; one has a sample out of order.
+            // These series have the highest numbers, so they are renumbered when the others are removed. One of them
+            // gets an out-of-order sample.
             let survivors = end - 20..<end
             _ = try await fixture.ingester.write(Self.batch(flooding, survivors, at: now + 2))
             _ = try await fixture.ingester.write(Self.batch(flooding, end - 1..<end, at: now - 1))
@@ -152,7 +153,7 @@ import WriteAheadLog
             _ = try await fixture.ingester.write(Self.batch(flooding, survivors, at: now + 3))
             #expect(await fixture.ingester.watchMemory() == nil)
         }
-        // The newest sample of a series that has left memory is no duplicate.
+        // Resend the newest sample of a series that has left memory. It must not be dropped as a duplicate.
         _ = try await fixture.ingester.write(
             Self.batch(flooding, end - 30..<end - 29, at: fixture.clock.wallClock)
         )
@@ -160,7 +161,7 @@ import WriteAheadLog
         #expect(expected.count == 20 + 1 + 20 + 1 + 5)
         #expect(try await seriesCount(fixture) == 21)
 
-        // With all segments, as if a third tenant still needed them.
+        // Restart with all log segments, even the removed ones, as if a third tenant still needed them.
         let events = fixture.log.journal.events.filter {
             if case .removed = $0 { false } else { true }
         }
@@ -173,7 +174,7 @@ import WriteAheadLog
                 try record.bytes.withUnsafeBytes { try LogRecord(decoding: $0) },
                 at: position
             )
-            // A flush adds up to a third.
+            // A flush can add up to a third to the memory use, so allow that much above the limit.
             #expect(restarted.ingester.memorySize < Self.limit / 3 * 4)
         }
         restarted.ingester.finishReplay(ReplayOutcome())
@@ -188,7 +189,7 @@ import WriteAheadLog
         _ = try await fixture.ingester.write(Self.batch(flooding, 0..<3000, at: start))
         _ = await fixture.ingester.flushAll()
         let head = try #require(fixture.ingester.heads.existing(flooding))
-        // As if this write came between two slices of the removal.
+        // Simulate a write that arrives during a removal of series, after the removal has rotated the log.
         fixture.log.rotate()
         _ = try await fixture.ingester.write(Self.batch(flooding, 2990..<3000, at: start + 1))
         let removal = LoggedRemoval(series: Self.batch(flooding, 0..<2990, at: start).fingerprints)

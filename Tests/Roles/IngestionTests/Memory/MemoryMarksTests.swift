@@ -13,7 +13,7 @@ import Testing
         sizes: [Int],
         chosen: [Int]
     ) {
-        // The target is 600.
+        // With a limit of 1000, tenants are chosen until the remaining sizes add up to at most 600.
         #expect(MemoryMarks(limit: 1000).largest(of: sizes) == chosen)
     }
 }

@@ -7,7 +7,7 @@ import WriteAheadLog
 
 @testable import Ingestion
 
-/// A batch that is too much work for one hold of the head's lock.
+/// Batches that are appended in slices, because appending them at once would hold the head's lock for too long.
 @Suite struct SlicedWriteTests {
     @Test(arguments: [1, 2] as [UInt64], [false, true])
     func `slices store, refuse and log the same as a small batch for each row`(

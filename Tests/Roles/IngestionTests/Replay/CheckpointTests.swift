@@ -22,7 +22,7 @@ import Testing
         }
         #expect(try await fixture.ingester.checkpointIfDue())
         fixture.workers.interrupt(nil)
-        // One before the first series, one between the first and the last ones.
+        // One scrape ran before the first series was copied, and one ran partway through the copying.
         #expect(scrapes.withLock { $0 } == 2)
         try await Self.scrape(3, into: fixture)
 

@@ -61,7 +61,8 @@ import WriteAheadLog
             if run.pick(below: 3) == 0 { try await run.go(on: second, steps: 3) }
             try second.replay(old[...count], from: max(start, old.positions[count]))
         }
-        // About a third of the steps write, and a second round needs more than 64 batches.
+        // The replay needs a second round only if more than 64 batches arrive, and about a third of the steps write
+        // one.
         try await run.go(on: second, steps: 280)
         var next = firstSegment
         var rounds = 0
@@ -96,7 +97,8 @@ import WriteAheadLog
 
     /// Lets a first process write and flush, and crash at a random point.
     ///
-    /// - Returns: Its changes of log and store, their number, and the time of the crash.
+    /// - Returns: The changes to log and store before the crash, the number of these changes, and the time of the
+    ///   crash.
     private static func crash(
         _ run: inout RandomRun
     ) async throws -> (left: ArraySlice<Journal.Event>, count: Int, time: Int64) {

@@ -6,7 +6,7 @@ import WriteAheadLog
 
 @testable import Ingestion
 
-/// What an ingester does after its log has failed, for example because the disk is full, until it can be written again.
+/// What an ingester does from a failure of its log, for example on a full disk, until the log can be written again.
 @Suite(.timeLimit(.minutes(1))) struct LogFailureTests {
     let tenant = TenantID.anonymous
     let start = Fixture.start
@@ -32,7 +32,7 @@ import WriteAheadLog
     {
         let fixture = Fixture()
         _ = try await fixture.ingester.write(batch(start))
-        // This sample is in memory but not in the log, and was not acknowledged.
+        // Let the log fail during the next write, so that its sample is in memory, but neither logged nor acknowledged.
         fixture.log.hold()
         let lost = Task { try await fixture.ingester.write(batch(start + 1)) }
         try await eventually { fixture.log.waitingCount == 1 }

@@ -143,7 +143,7 @@ import WriteAheadLog
     {
         let old = Fixture()
         let tenants = [tenant, SampleTenant.other]
-        // A tenant whose samples are never stored keeps all segments.
+        // The samples of this tenant are never stored, so no segment of the log is deleted.
         _ = try await old.ingester.write(
             WriteBatch(SampleTenant.other, Fixture.labels(1), [(start, 1)])
         )
@@ -159,7 +159,7 @@ import WriteAheadLog
                 )
             }
             _ = try await old.ingester.write(WriteBatch(tenant, rows))
-            // A cut that was in progress, and one that was finished.
+            // The flush in turn 10 fails, and leaves a cut in progress. The flush in turn 20 finishes a cut.
             if turn == 10 { old.store.fail(for: nil) }
             if turn == 10 || turn == 20 { _ = await old.ingester.flushAll() }
             if turn == 12 { old.store.fail(for: [SampleTenant.other]) }

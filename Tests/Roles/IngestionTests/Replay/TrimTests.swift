@@ -5,7 +5,7 @@ import TestSupport
 import Testing
 import WriteAheadLog
 
-/// Samples that were stored for a deletion are not replayed, even if no record of any cut can be read.
+/// Samples that were flushed for a deletion are not replayed, even if all log records of cuts are unreadable.
 @Suite(.timeLimit(.minutes(2))) struct TrimTests {
     private let fixture: Fixture
 
@@ -24,7 +24,7 @@ import WriteAheadLog
 
     /// A new process, for which all records of cuts are damaged.
     private func restart() -> Fixture {
-        // Another record takes the place of each, so that the positions stay.
+        // Replace each cut record with a dummy record, so that the other records keep their positions.
         let blank = LogRecordEncoder.cutFinished(tenant: .anonymous, id: 0)
         let events = fixture.log.journal.events.map { event -> Journal.Event in
             guard case .appended(let bytes, let segment) = event else { return event }
@@ -47,7 +47,7 @@ import WriteAheadLog
         var run = RandomRun(seed: seed)
         try await run.go(on: fixture, steps: 40)
         fixture.store.fail(for: [])
-        // This sample keeps the segments from here on.
+        // This unflushed sample keeps the current and later segments from being deleted.
         try await write("keeper", of: SampleTenant.other)
         try await write("deleted")
         if seed.isMultiple(of: 2) { _ = try await fixture.ingester.checkpointIfDue() }
