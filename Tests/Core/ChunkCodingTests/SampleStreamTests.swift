@@ -65,7 +65,9 @@ import Testing
         }
     }
 
-    /// Decodes other bytes instead of the chunk's own; nil if they are refused and the arrays are unchanged.
+    /// Decodes `bytes` in place of the chunk's own bytes, and returns nil if they are refused.
+    ///
+    /// A refusal must leave the output columns empty.
     private static func decode(
         _ chunk: EncodedChunk,
         _ bytes: [UInt8],

@@ -60,7 +60,7 @@ import Testing
         #expect(compared >= 10)
     }
 
-    /// Some windows near the timestamps, and the times that each contains; nil if they would overlap.
+    /// Returns random windows near the timestamps and the time range of each; nil if their bounds would overflow.
     private static func windows(
         around timestamps: [Int64],
         _ random: inout SeededGenerator

@@ -20,7 +20,7 @@ import Testing
         )
     }
 
-    /// The seconds of an hour at which `a` flushes, beside `b` and some others.
+    /// Returns the seconds within one hour at which `a` flushes, in a ring that consists of `a`, `b` and `others`.
     private func flushes(factor: Int = 3, _ others: (_ second: Int64) -> [ShownMember]) -> [Int64] {
         var repair = CopyRepair(instance: "a", replicationFactor: factor, pollInterval: 5000)
         return stride(from: 0, to: 3600, by: 5).filter { second in
@@ -50,7 +50,7 @@ import Testing
         #expect(zip([0] + times, times + [3600]).allSatisfy { $1 - $0 <= CopyRepair.pause / 1000 })
     }
 
-    /// A letter is a zone, and `!` marks the dead.
+    /// The first letter of a member's name is its zone, and `!` marks a dead member.
     @Test(arguments: [
         ("a b c", 3, 1), ("a b", 3, 0), ("a b c!", 3, 0), ("a b! c!", 3, -1),
         ("a b c! c2! c3", 3, 0),

@@ -7,7 +7,8 @@ import Testing
     @Test
     func `a dead member is removed once all others have stored what they took before its death`() {
         var dead = Self.watch()
-        // Seen dead at 10 min; the others stored everything up to five minutes ago, then up to now.
+        // Member "a" is first seen dead at minute 10. It is removed once the others have flushed past minute 11, which
+        // includes a margin of one minute.
         #expect(dead.update(ring(unstored: 5), at: 10 * minute).isEmpty)
         #expect(dead.update(ring(unstored: 5), at: 15 * minute).isEmpty)
         #expect(dead.update(ring(unstored: 4), at: 15 * minute).isEmpty)

@@ -207,7 +207,7 @@ import Testing
         member.zone.isEmpty ? "of \(member.instance)" : member.zone
     }
 
-    /// The plain definition: every token, nearest clockwise first.
+    /// Finds the healthy member with the nearest token clockwise from `token`, by comparing all tokens.
     private static func firstHealthy(after token: UInt32, in ring: HashRing) -> Int? {
         ring.members.indices.filter { ring.isHealthy[$0] && !ring.members[$0].tokens.isEmpty }
             .min { left, right in

@@ -2,7 +2,9 @@ import HashRing
 import Testing
 
 @Suite struct LeaveObstacleTests {
-    /// Members are written as `a1`: zone and number, `-` for no zone; then `:STATE` or `:dead` unless they are active.
+    /// Each member is written as its zone (`-` for none) and a number, such as `a1`.
+    ///
+    /// A member that is not active has the suffix `:STATE`, and a dead member has the suffix `:dead`.
     @Test(
         arguments: [
             ("a1 b1 c1", nil), ("a1 b1", .noQuorum(left: 1, needed: 2)),

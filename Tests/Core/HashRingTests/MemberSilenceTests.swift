@@ -2,7 +2,7 @@ import HashRing
 import Testing
 
 @Suite struct MemberSilenceTests {
-    /// Reads the ring at these times, and returns the last silence of each member.
+    /// Processes the readings of the ring in order, and returns how long each member has been silent at the end.
     private func silences(_ readings: [(time: Int64, ages: [Int64])]) -> [Int64] {
         var silence = MemberSilence(longestPause: 10)
         var members: [RingMember] = []

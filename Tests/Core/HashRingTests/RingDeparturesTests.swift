@@ -47,7 +47,8 @@ import Testing
             departures.update((left..<count).map { member("m\($0)") }, at: 100 + Int64(left))
         }
         #expect(departures.knownSince == 100 + Int64(count))
-        // All members return. The earliest departures still count, because their names have been forgotten.
+        // All members return. The ten earliest departures still count, because their names were forgotten and cannot be
+        // matched with the returning members.
         departures.update((0..<count).map { member("m\($0)") }, at: 9000)
         #expect(departures.knownSince == 110)
     }

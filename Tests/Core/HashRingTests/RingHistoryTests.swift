@@ -32,7 +32,7 @@ import Testing
         #expect(Self.readers(history, size: 3) == (shard + [outside[0]]).sorted())
         history.update(Self.members(unstoredAge: 0), at: 6000)
         #expect(Self.readers(history, size: 3) == shard)
-        // It starts again and replays its log.
+        // The same member restarts and sends no report while it replays its log. Its last report stays valid.
         history.update(Self.members(unstoredAge: 0, silent: [outside[0]]), at: 7000)
         #expect(Self.readers(history, size: 3) == shard)
     }
@@ -105,9 +105,9 @@ import Testing
         }
     }
 
-    /// Rings and sizes change at random, and writers learn of them up to the lag earlier or later than the reader.
+    /// The ring and the shard size change at random, and writers learn of each change later than the reader.
     ///
-    /// The reader has to ask every member that has unstored samples.
+    /// The writers are behind by at most the lag. The reader has to ask every member that has unstored samples.
     @Test(arguments: Effort.seeds(0..<12 as Range<UInt64>))
     func `readers ask every member with samples, whatever has changed`(seed: UInt64) {
         var run = RandomRing(seed: seed, lag: Self.lag)

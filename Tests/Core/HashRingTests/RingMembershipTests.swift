@@ -68,7 +68,7 @@ import Testing
         #expect(life.handle(.forgotten, at: 499).isEmpty)
         #expect(life.handle(.storeFailed, at: 500).isEmpty)
         #expect(life.handle(.forgotten, at: 501) == [.register(life.member)])
-        // A heartbeat would have the epoch of the old row.
+        // No heartbeat is sent during the registration, because it would carry the epoch of the old row.
         #expect(
             life.handle(.readOnlyRequested(true), at: 502) == [.serve(reads: true, writes: false)]
         )

@@ -5,7 +5,7 @@ import Testing
 
 @Suite struct ShuffleShardTests {
     @Test func `the members of a shard never change between versions`() {
-        // A process of another version must pick the same.
+        // Processes of different versions must pick the same members for a tenant.
         let ring = Self.ring(Self.members(9, zones: 3))
         func names(_ tenant: String, _ size: Int) -> [String] {
             Self.writers(of: tenant, size, on: ring).sorted()
@@ -179,9 +179,9 @@ import Testing
             for member in picked { load[member] += 1 }
             shards[picked, default: 0] += 1
         }
-        // 2000 each; a standard deviation of 40.
+        // Each member is expected to be in 2000 shards, with a standard deviation of 40.
         #expect(load.allSatisfy { (1840...2160).contains($0) }, "\(load)")
-        // There are 45³ = 91,125 equally likely shards.
+        // Each of the three zones has 45 pairs of members, so there are 45³ = 91,125 equally likely shards.
         #expect(shards.count > 9_000, "\(shards.count)")
         #expect(shards.values.max() ?? 0 <= 5)
     }
@@ -305,7 +305,7 @@ import Testing
         return RingMember(instance: name, address: "", zone: zone, state: .active, tokens: tokens)
     }
 
-    /// Names with two digits, in zones that follow each other.
+    /// Returns members with two-digit numbers in their names, assigned to the zones round-robin.
     static func members(_ count: Int, zones: Int) -> [RingMember] {
         (0..<count).map { number in
             let name = "ingester-\(number / 10)\(number % 10)"

@@ -3,7 +3,9 @@ import TestSupport
 import Testing
 
 @Suite struct TokenChoiceTests {
-    /// Fewer tokens where there are many members, so that the test stays short: more tokens only make it more even.
+    /// The largest ring has fewer tokens per member, to keep the test short.
+    ///
+    /// More tokens would only make the shares more even.
     @Test(arguments: [
         (1, 512), (2, 512), (3, 512), (5, 512), (10, 512), (Effort.quick(12, thorough: 30), 512),
         (Effort.quick(60, thorough: 300), 64),
@@ -27,7 +29,8 @@ import Testing
             let token = UInt32.random(in: 0 ... .max, using: &generator)
             for member in ring.replicas(for: token, replicationFactor: 3) { copies[member] += 1 }
         }
-        // Three copies over twelve members; the samples themselves scatter by 1 %.
+        // Twelve members share three copies of each series. The random choice of series alone makes the counts vary by
+        // about 1 %.
         let even = Double(3 * series) / 12
         for count in copies { #expect(abs(Double(count) / even - 1) < 0.06, "\(copies)") }
     }
@@ -103,7 +106,7 @@ import Testing
                 full, RingMember(instance: "b", address: "", state: .active, tokens: tokens),
             ]
         ) { _ in true }
-        // One token cannot take more than one arc.
+        // The four tokens of "a" divide the ring into quarters, and one new token can take at most one quarter.
         #expect(abs(ring.ownership[1] - 0.25) < 0.001)
     }
 

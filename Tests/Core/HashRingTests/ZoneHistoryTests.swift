@@ -36,7 +36,8 @@ import Testing
         #expect(!isZoned([0, 40_000, 0], at: 101_000))
         #expect(!isZoned([0, nil, 0], at: 101_001))
         #expect(isZoned([0, 40_000, 0], at: 101_001))
-        // The condition has to hold only once, because no more samples are written with the previous ring.
+        // Counting by zone stays on whatever the members report now, because no more samples are written with the
+        // previous ring.
         #expect(isZoned([nil, 90_000, 0], at: 101_002))
         history.update(Self.members([0, 0]), hasZones: false, at: 102_000)
         #expect(!history.countsByZone)
@@ -52,7 +53,10 @@ import Testing
         #expect(history.countsByZone)
     }
 
-    /// Three members whose zones joined the given minutes ago, and which have unflushed samples of `unstored` minutes.
+    /// Returns three members for a ring whose zones joined at different times.
+    ///
+    /// `zones` says how many minutes ago each member's zone joined. `unstored` is the age in minutes of each member's
+    /// oldest unflushed sample.
     private static func ring(zones: [Double], unstored: Double) -> [RingMember] {
         zip(members([0, 0, 0]), zones).map { member, age in
             var member = member

@@ -16,7 +16,8 @@ import Testing
             #expect(head.head.seriesCount == 0)
             if run == 0 { try head.restoreCopy() }
         }
-        // Neither of the two heads alone has lost enough series for a new label index.
+        // The series removed before and after the restore must be added up: neither count alone is high enough to
+        // rebuild the label index.
         #expect(head.head.labelGeneration == 1)
     }
 
@@ -43,7 +44,7 @@ import Testing
             #expect(head.statistics.seriesCount <= 600 + 3 * 300)
             sizes.append(head.statistics.approximateBytes)
         }
-        // The second day needs no more memory than the first half of it.
+        // The last 20 hours need at most a tenth more memory than the first 20 hours.
         let early = try #require(sizes.prefix(10).max())
         let late = try #require(sizes.suffix(10).max())
         #expect(late <= early + early / 10)

@@ -85,7 +85,7 @@ import Testing
             for slice in [0..<7, 7..<20] {
                 var position = CutPosition(slice)
                 var series: [CutSeries] = []
-                // With little room, a series comes in parts.
+                // With a small size limit, one series is returned in several parts.
                 let size = [1, 100, Int.max][Int.random(in: 0...2, using: &random)]
                 while !position.series.isEmpty {
                     for var one in head.head.readCutSeries(

@@ -5,7 +5,7 @@ import MetricsModel
 import Testing
 
 extension HeadSettings {
-    /// Windows of one second and chunks of a few samples, so that little data gives many of both.
+    /// Settings with one-second windows and short chunks, so that little data produces many windows and chunks.
     static var small: HeadSettings {
         var settings = HeadSettings()
         settings.windowDuration = 1000
@@ -30,7 +30,7 @@ final class TestHead {
     var labelAnswers: [String?: LabelAnswer] = [:]
     /// How many times a cached result could be reused.
     var labelAnswersHeld = 0
-    /// Series that left the heads before this one.
+    /// The number of series that were removed from earlier heads, which ``restoreCopy()`` has replaced.
     private var removedBefore: UInt64 = 0
 
     init(settings: HeadSettings) { head = Head(settings: settings) }
@@ -84,7 +84,7 @@ final class TestHead {
         )
     }
 
-    /// Reads series in both ways, which must agree.
+    /// Selects series, and checks that searching and packing them gives the same chunks.
     func select(_ matchers: [LabelMatcher], _ range: TimeRange) -> [HeadSeries] {
         let selected = head.select(matchers, range)
         var search = head.search(matchers, range)
@@ -132,8 +132,9 @@ final class TestHead {
         head.labelValues(name, matchers, range)
     }
 
-    /// The result of a search without matchers, if it is valid for other ranges, too; nil searches for label
-    /// names.
+    /// Searches without matchers for the values of the label `name`, or for label names if `name` is nil.
+    ///
+    /// Returns nil if the result cannot be reused for other time ranges.
     func lastingAnswer(_ name: String?, _ range: TimeRange) -> LabelAnswer? {
         var search = head.searchLabelNames([], range)
         if let name {

@@ -10,7 +10,7 @@ import Testing
         #expect(MemoryLayout<SeriesRecord>.offset(of: \.tail) == 0)
         #expect(MemoryLayout<SeriesRecord>.offset(of: \.spilled) == CellArena.payloadSize)
         #expect(MemoryLayout<SeriesRecord>.offset(of: \.newest) == CellArena.cellSize)
-        // Appending may write beyond the tail, but not as far as the fingerprint.
+        // An append may write past the end of `tail`, but must not reach the fingerprint, which begins at byte 80.
         #expect(MemoryLayout<SeriesRecord>.offset(of: \.newestBits) == 72)
         #expect(SeriesRecord.tailCapacity + SampleStream.maximumSize <= 80)
     }

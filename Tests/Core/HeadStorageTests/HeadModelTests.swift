@@ -47,7 +47,7 @@ import Testing
 private struct ModelRun: ~Copyable {
     let head: TestHead
     var model: HeadModel
-    /// Whether nearly all samples are floats with a start that holds for some time.
+    /// Whether nearly all samples are floats whose start timestamp rarely changes, like those of counters.
     var hasCounters = false
     var random: SeededGenerator
     let labels: [Labels]
@@ -108,7 +108,7 @@ private struct ModelRun: ~Copyable {
         if outcome == .stored { storedCount += 1 }
     }
 
-    /// Mostly a plain float; but every series gets all kinds of samples.
+    /// Returns a random sample, which is usually a float but may be a histogram in any series.
     private mutating func sample(at timestamp: Int64) -> HeadSample {
         if hasCounters, Int.random(in: 0..<20, using: &random) > 0 {
             let start = timestamp / 20_000 * 20_000 - 1
@@ -164,7 +164,8 @@ private struct ModelRun: ~Copyable {
             let begun = head.head.startCut(id: nextCut, before: end)
             let hasSamples = model.beginCut(id: nextCut, before: end)
             #expect(begun || !hasSamples)
-            // A cut without samples exists until its work is done.
+            // A sliced cut can begin even if it turns out to have no samples. The model has no such cut, so finish it
+            // in the head at once.
             if begun, !hasSamples {
                 head.head.finishCut(nextCut, removingSeriesIdleSince: .min)
             }
@@ -233,7 +234,7 @@ private struct ModelRun: ~Copyable {
         #expect(try head.everything() == model.select([], .all))
     }
 
-    /// As long as a kept result of a label search is valid, it must equal that of the model.
+    /// Checks that each cached result of a label search equals the model's result for as long as it is valid.
     private func checkKeptAnswers(_ range: TimeRange) throws {
         let series = model.select([], range).keys
         for name in ["job", "instance", "__name__", nil] {

@@ -182,13 +182,13 @@ import Testing
         ] as [(Int64, Int64, Bool)] {
             #expect(head.holds(answer, in: TimeRange(start: start, end: end)) == holds)
         }
-        // Newer samples of the same series change nothing, but a series with another value does.
+        // A newer sample of a known series leaves the cached answer valid. A series with a new `id` invalidates it.
         _ = try head.add(450, 1, to: ["id": "1"])
         #expect(head.holds(answer, in: .all))
         _ = try head.add(450, 1, to: ["id": "4"])
         #expect(!head.holds(answer, in: .all))
         #expect(head.holds(names, in: .all))
-        // One value has no sample in the range, so the result is not valid for other ranges.
+        // The series with `id` 1 has no sample in this range, so the result cannot be reused for other ranges.
         #expect(head.lastingAnswer("id", TimeRange(start: 200, end: 400)) == nil)
         let four = try #require(head.lastingAnswer("id", .all))
         #expect(four.strings == ["1", "2", "3", "4"])

@@ -95,7 +95,7 @@ import Testing
         #expect(isIntroduced(0))
         head.head.markIntroduced(series, in: 1)
         #expect(!isIntroduced(0))
-        // A number that is used again belongs to a series that no segment contains.
+        // A new series that reuses the number of a removed series is not yet introduced in any segment.
         #expect(!head.beginCut(id: 1, before: 0))
         _ = try head.add(500, 1, to: up)
         #expect(head.beginCut(id: 1, before: 1000))

@@ -42,7 +42,8 @@ import Testing
         let head = TestHead(settings: .small)
         var expected: [SeriesReference: Labels] = [:]
         for _ in 0..<2000 {
-            // Each series has only some of the names, so that shapes and neighbours differ.
+            // Each series has a random subset of the label names, so that the sets of names vary from one series to the
+            // next.
             let pairs = (0..<Int.random(in: 0...6, using: &random)).map { _ in
                 let name = Int.random(in: 0..<9, using: &random)
                 return ("n\(name)", "v\(Int.random(in: 0..<(name * name + 1), using: &random))")

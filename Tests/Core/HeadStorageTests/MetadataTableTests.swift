@@ -40,7 +40,7 @@ import Testing
             Self.seen("a", "x", 1), Self.seen("a", "y", 2), Self.seen("a", "x", 3),
             Self.seen("b", "w", 0),
         ])
-        // All entries were repeated recently; then one is not repeated for long enough.
+        // At `late - 1`, both entries of "a" are too recent to be replaced. At `late`, the entry "y" is old enough.
         #expect(table.observe(Self.seen("a", "z", late - 1), segment: 1) == .tooManyEntries)
         #expect(table.observe(Self.seen("a", "z", late), segment: 1) == .stored)
         #expect(

@@ -4,7 +4,7 @@ import Testing
 
 @testable import HeadStorage
 
-/// Late and repeated samples get the same answers with the tables of a head as from a plain dictionary.
+/// Checks that a head with its lookup tables treats out-of-order and repeated samples as a plain dictionary does.
 @Suite struct SampleLookupTests {
     private enum Value: Equatable {
         case float(Double, start: Int64)

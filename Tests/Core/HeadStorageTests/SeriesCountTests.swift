@@ -17,7 +17,7 @@ import Testing
         labels(metric).key.withUnsafeBufferPointer { test.head.seriesCount(ofMetricIn: $0) }
     }
 
-    /// The sets that a series with these labels belongs to, each with its number of series.
+    /// Returns `[index, series count]` for each of the label sets that a series with these labels belongs to.
     private func sets(of labels: Labels, _ test: TestHead) -> [[Int]] {
         var found: [[Int]] = []
         labels.key.withUnsafeBufferPointer { key in
@@ -39,7 +39,7 @@ import Testing
         _ = try test.series(labels("b"))
         #expect(metricCount("a", test) == 8)
         #expect(metricCount("b", test) == 1)
-        // Neither a label with the same value nor a series without a name counts for the metric.
+        // This series has no metric name. It does not count for the metric "a", although a label has that value.
         _ = try test.series(["other": "a"])
         #expect(metricCount("a", test) == 8)
         let nameless: Labels = ["other": "a"]

@@ -39,7 +39,7 @@ import Testing
             // A character that is cut off.
             ([0x61, 0x0A, 0xE2, 0x82], "line 2, byte 3 of the file: 0xE2 is not UTF-8"),
             ([0x61, 0x62, 0x00, 0xFF], "line 1, byte 3 of the file: 0x00 is not UTF-8"),
-            // Half of a surrogate pair, and half of a unit.
+            // Half of a surrogate pair, and half of a UTF-16 code unit.
             (
                 [0xFF, 0xFE, 0x0A, 0, 0x3D, 0xD8, 0x61, 0],
                 "line 2, byte 5 of the file: 0x3D is not UTF-16"

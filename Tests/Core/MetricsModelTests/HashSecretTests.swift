@@ -3,7 +3,7 @@ import TestSupport
 import Testing
 
 @Suite struct HashSecretTests {
-    /// A table that uses 11 plain bits of these keys would put all of them into one slot.
+    /// The keys share 11 bits, so a table that used those bits unmixed would put all keys into one slot.
     @Test(arguments: [0, 32] as [UInt64])
     func `keys that were chosen for one slot are spread over the table`(shift: UInt64) {
         var random = SeededGenerator(seed: 1)

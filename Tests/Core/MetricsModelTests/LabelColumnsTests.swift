@@ -35,8 +35,8 @@ import Testing
             builder.add(Self.fingerprint(labels), key: labels.key)
         }
         let piece = try #require(builder.finish().first)
-        // There are one metric, three values of a, a hundred pods, and ab. abc is left out because it has no
-        // value.
+        // The distinct labels are the metric name, three values of `a`, a hundred values of `pod`, and `ab`. The label
+        // `abc` is dropped because its value is empty.
         #expect(
             piece.labelCount
                 == Set((0..<100).flatMap { Self.labels($0).pairs.map { "\($0)" } }).count

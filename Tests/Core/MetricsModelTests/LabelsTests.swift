@@ -97,7 +97,7 @@ import Testing
     func `the order is right if most labels are equal`(seed: Int) {
         var generator = SeededGenerator(seed: UInt64(seed))
         let names = (0..<Int.random(in: 1...12, using: &generator)).map { "name_\($0)" }
-        // Lengths for which the length of the label takes one or two bytes.
+        // With these value lengths, the varint sizes in the key take one, two or three bytes.
         let lengths = [1, 2, 7, 8, 9, 40, 120, 121, 122, 127, 128, 300, 17_000]
         func labels() -> Labels {
             Labels(

@@ -55,7 +55,7 @@ import Testing
             }, ["b": "bar", "c": "baz"]
         ),
         (rule { ($0.targetLabel, $0.replacement) = ("c", "") }, ["a": "foo", "b": "bar"]),
-        // The target may be made from groups. If it is empty, nothing changes.
+        // The target label's name may refer to capture groups. If the resulting name is empty, nothing changes.
         (
             rule {
                 ($0.sourceLabels, $0.regex) = (["a"], "(?P<first>f).*")
@@ -156,7 +156,9 @@ import Testing
         #expect(try Self.apply([], dropping: ["a"], to: labels) == labels)
     }
 
-    /// The long value must stay, because the later rules have not run and the series has to be refused.
+    /// The oversized value must stay in the result, even if its label is to be dropped.
+    ///
+    /// Relabelling stopped before the later rules, so the series has to be refused because of that value.
     @Test(arguments: [[], ["a"]])
     func `values that grow without end stop growing`(dropped: [String]) throws {
         let doubling = Self.rule {
@@ -237,7 +239,7 @@ import Testing
         #expect(try Relabeling(rules: [one]) != Relabeling(rules: [other]))
     }
 
-    /// Some of RFC 1321, and lengths around the end of a block.
+    /// Some test vectors from RFC 1321, and inputs that end near the boundary of an MD5 block.
     @Test(
         arguments: [
             ("", 0xe980_0998_ecf8_427e),

@@ -64,7 +64,7 @@ import Testing
         }
     }
 
-    /// Samples between the windows are left out early.
+    /// A range query may skip the samples between its windows when it reads a series.
     @Test(arguments: [
         "rate", "increase", "delta", "idelta", "resets", "changes", "deriv", "avg_over_time",
         "last_over_time", "count_over_time", "stddev_over_time",
@@ -146,7 +146,7 @@ import Testing
         }
     }
 
-    /// The value with the bits of its floats.
+    /// Formats a query result as lines, with floats as bit patterns so that comparisons are exact.
     private static func lines(_ value: QueryResult.Value) -> [String] {
         switch value {
         case .scalar(let time, let value): ["\(time) \(value.bitPattern)"]

@@ -4,7 +4,7 @@ import TestSupport
 import Testing
 
 @Suite struct FunctionReferenceTests {
-    /// With `ENGRAM_WRITE_DOCS=1`, which `make docs` sets, this writes the list instead.
+    /// With `ENGRAM_WRITE_DOCS=1`, which `make docs` sets, this test updates the page instead of checking it.
     @Test func `the page docs/promql lists all functions`() throws {
         let page = Checkout.file("docs/reference/promql.md")
         let text = try String(contentsOf: page, encoding: .utf8)

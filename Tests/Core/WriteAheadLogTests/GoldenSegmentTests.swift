@@ -4,7 +4,9 @@ import Testing
 @testable import WriteAheadLog
 
 @Suite struct GoldenSegmentTests {
-    /// The first file was written before samples were stored by columns, the second one with whole keys.
+    /// The files hold the same records in successive formats.
+    ///
+    /// The first file does not store samples by columns. The second does, but stores each series key whole.
     @Test(arguments: ["segment-v1.wal", "segment-v1-columns.wal", "segment-v1-keys.wal"])
     func `all versions of records are read`(name: String) throws {
         let fixture = try SegmentFixture(number: 42, salt: 0x0123_4567_89ab_cdef)

@@ -143,7 +143,7 @@ import Testing
                 : UInt32.random(in: 0 ... .max, using: &random)
             let timestamp =
                 isNear ? expected.timestamps.last ?? 0 : Int64(bitPattern: random.next())
-            // Numbers of all lengths, from both ends of the eight bytes.
+            // Numbers with any count of significant bytes, at either end of the eight bytes of a float.
             let bits = random.next() >> UInt64.random(in: 0..<64, using: &random)
             let value =
                 switch Int.random(in: 0..<4, using: &random) {

@@ -105,7 +105,7 @@ import Testing
     @Test func `a frame inside a label's value is not taken for a record`() throws {
         let salt: UInt64 = 0x5a17
         var forged: [UInt8] = []
-        // The most that a client can do: frames of a segment with another salt.
+        // A client does not know the segment's salt, so at best it can forge a frame with another salt.
         RecordFrame(salt: 99).append(
             LogRecordEncoder.cutFinished(tenant: .anonymous, id: 1),
             to: &forged

@@ -59,7 +59,7 @@ import Testing
     @Test func `only the system clock reads the time of day`() throws {
         let words = ["Date()", "Date.now", "CLOCK_REALTIME", "gettimeofday", "time(nil)"]
         let readers = try productFiles().filter { !$0.lines(with: words).isEmpty }
-        // A POSIX semaphore takes its deadline by that clock.
+        // The semaphore is an exception, because a POSIX semaphore takes its deadline as a time of day.
         #expect(
             readers.map(\.path).sorted() == [
                 "Machine/Semaphore.swift", "Machine/SystemClock.swift",
@@ -67,7 +67,9 @@ import Testing
         )
     }
 
-    /// Swift 6.3 crashes when it binds such a value, but only in optimized builds, which the other tests do not use.
+    /// Swift 6.3 crashes when it binds a closure as a task-local value.
+    ///
+    /// This happens only in optimized builds, which the other tests do not use.
     @Test func `no task-local value is a closure`() throws {
         let files = try productFiles()
         let aliases = files.flatMap { $0.lines(with: ["typealias "]) }.filter { $0.contains("->") }
@@ -105,7 +107,7 @@ import Testing
 
     private func coreFiles() throws -> [SourceTree.File] {
         let tree = try SourceTree.read()
-        // Of the roles, `Ruling` keeps these rules too, except for its shell.
+        // `Ruling` is a role, but it follows the rules for pure targets too, except in its folder `Ruler`.
         let pure = tree.layers.filter { $0.value.isPure || $0.key == "Ruling" }
         let files = pure.keys.flatMap { tree.files[$0] ?? [] }
             .filter { !$0.path.hasPrefix("Ruling/Ruler/") }

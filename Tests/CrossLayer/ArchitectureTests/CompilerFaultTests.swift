@@ -14,7 +14,9 @@ import Testing
         }
     }
 
-    /// The runtime may read such a task after its parent has freed it: https://github.com/swiftlang/swift/pull/89883.
+    /// The runtime may read an `async let` task after its parent has freed it.
+    ///
+    /// See https://github.com/swiftlang/swift/pull/89883.
     @Test func `no task is started with async let`() throws {
         let tests = try SourceTree.files(in: Checkout.file("Tests"))
             .filter { !$0.path.hasSuffix("/CompilerFaultTests.swift") }
@@ -23,7 +25,7 @@ import Testing
         }
     }
 
-    /// Each access wraps such a closure again, until a call overflows the stack.
+    /// Each access to a closure held directly in a `Mutex` wraps it again, until a call overflows the stack.
     @Test func `no mutex holds a closure directly`() throws {
         for file in try SourceTree.read().files.values.joined() {
             let isFound = ["Mutex<@", "Mutex<(@", "Mutex({"].contains { file.text.hasBytes(of: $0) }

@@ -22,7 +22,7 @@ enum Layer: String, CaseIterable {
     /// Whether a target of this layer may import another target.
     func mayImport(_ other: Layer) -> Bool {
         switch (self, other) {
-        // These reach each other only through the protocols of `ClusterInterface`.
+        // The targets in these pairs of layers reach each other only through the protocols of `ClusterInterface`.
         case (.roles, .roles), (.storage, .roles), (.network, .storage): false
         default: other.rank <= rank
         }

@@ -20,7 +20,6 @@ enum OwnNames {
         "Ruling/Workers/WorkerShare.swift", "AlertSending/ServerLookup.swift",
         "AlertSending/AlertReceiverURL.swift",
         "StorageSchema/KnownProcess.swift",
-        // The tenant of an alert; its labels and its rule compare by bytes.
 
         // Names of the database's terms.
         "ClusterInterface/Failover/StoreHistory.swift", "Ingestion/Flush/FlushJournal.swift",
@@ -28,7 +27,7 @@ enum OwnNames {
         // Keywords of templates, names of elliptic curves.
         "AccessControl/VerificationKey.swift", "Ruling/Templates/Parsing/TemplateParser.swift",
         "Ruling/Templates/Parsing/TemplateToken.swift",
-        // Reads a stored object; names that look the same are stored as a list.
+        // Decodes a stored JSON object. If two names are equal as `String`s, the map is stored as a list instead.
         "Ruling/Alerts/TextMap.swift",
         // Keys of the configuration and of limits, names of our own metrics and log fields.
         "Commands/ConfigurationFlags.swift", "Commands/EngramCommand",

@@ -2,7 +2,7 @@ import Foundation
 import TestSupport
 import Testing
 
-/// Checks that no test of the first tier sleeps or reads a clock of the machine.
+/// Checks that no test of the first tier (`make test`) sleeps or reads a clock of the machine.
 @Suite struct RealTimeTests {
     /// The folders of `Tests` that have the other tiers, or no tests.
     private static let otherFolders = ["System", "Nightly", "Support", "Fixtures"]

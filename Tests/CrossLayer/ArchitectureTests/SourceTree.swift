@@ -4,11 +4,11 @@ import TestSupport
 /// The Swift sources of the package, by target.
 struct SourceTree {
     struct File {
-        /// Begins with the name of the target.
+        /// The file's path, which begins with the name of its target.
         let path: String
         /// The lines without comments.
         let code: [Substring]
-        /// The same as one text.
+        /// The lines of ``code`` as one string.
         let text: String
         /// Modules that the file imports, whatever the access level.
         let imports: [String]
@@ -45,7 +45,7 @@ struct SourceTree {
         }
     }
 
-    /// By target.
+    /// The source files, by target name.
     private(set) var files: [String: [File]] = [:]
     /// The layer of each target, also of those without Swift.
     private(set) var layers: [String: Layer] = ["SchemaMigrations": .storage]

@@ -2,7 +2,9 @@ import Foundation
 import TestSupport
 import Testing
 
-/// Checks that each suite of the system tier has the trait that bounds it and lets it block.
+/// Checks that each suite of the system tier has the trait `.sideBySide`.
+///
+/// The trait limits how many suites run at once, and runs their tests on threads that may block.
 @Suite struct SystemSuiteTests {
     @Test func `every test of the system tier is in a suite that runs side by side`() throws {
         let files = try SourceTree.files(in: Checkout.file("Tests/System"))

@@ -1,10 +1,10 @@
 import Foundation
 import Testing
 
-/// Checks that no text of a tenant is a key of type `String`.
+/// Checks that no text from a tenant is used as a key of type `String`.
 ///
-/// `String` takes "é" and "e" with a combining accent for equal, but names and values are bytes. Such keys get each
-/// other's values, and `Dictionary(uniqueKeysWithValues:)` ends the process on them.
+/// `String` treats "é" and "e" with a combining accent as equal, but label names and values are compared as bytes. Two
+/// such keys get each other's values, and make `Dictionary(uniqueKeysWithValues:)` trap.
 @Suite struct TextKeyTests {
     private static let advice =
         "use ByteString; if no key there can be a tenant's text, add the file to OwnNames"
@@ -37,11 +37,11 @@ import Testing
         }
     }
 
-    // Optimised code has no trace of the conformance.
+    // Only debug builds are checked, because optimised code has no trace of `String`'s `Hashable` conformance.
     #if DEBUG
     /// Finds what the source does not spell out: `Set(names)`, `Dictionary(grouping:)`, a synthesized `Hashable`.
     @Test func `no compiled function hashes a String`() throws {
-        // The fields of a log line are a dictionary with such keys.
+        // Skip files that log, because the fields of a log line are a dictionary with `String` keys.
         for file in try Self.checkedFiles() where !file.imports.contains("Logging") {
             let functions = try Self.functionsThatHashText(in: file.path)
             guard !functions.isEmpty else { continue }

@@ -3,9 +3,9 @@ import TestSupport
 import Testing
 
 @Suite(.timeLimit(.minutes(10))) struct SimulationTests {
-    /// A few, since each takes seconds in a debug build; `make simulate` runs many.
+    /// Only a few seeds, because each takes seconds in a debug build; `make simulate` runs many.
     static let seeds: [UInt64] = Effort.quick([1], thorough: Array(1...12))
-    /// Few, as each takes seconds.
+    /// The seeds for simulations with rules; there are only a few, because each takes seconds.
     static let ruleSeeds: [UInt64] = Effort.quick([3], thorough: [1, 3, 26])
 
     /// The settings in which the named seeds below expose their bugs.

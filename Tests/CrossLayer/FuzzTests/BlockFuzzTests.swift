@@ -20,7 +20,7 @@ import Testing
         let corpus = directories + goldens
         FuzzRun.run("block-directory", seed: 51, cases: 6_000, corpus: corpus) { bytes in
             guard (try? BlockDirectory(decoding: bytes)) != nil else { return false }
-            // A directory is the first part of a block.
+            // A directory is the first part of a block, so accepted bytes must be a prefix of an undamaged input.
             let isWhole = corpus.contains { $0.starts(with: bytes) }
             #expect(isWhole, "a damaged directory was taken")
             return true
@@ -103,7 +103,7 @@ import Testing
         var pages: [BlockSection: [BlockPage]] = [:]
         for one in Self.pages(of: original) {
             let isReplaced = one == page
-            // A page with the same size stored and decompressed is not compressed.
+            // The new content is stored uncompressed. A page counts as uncompressed if `size` equals its stored size.
             let bytes = isReplaced ? content : Array(block.body[one.range])
             let replaced = BlockPage(
                 section: one.section,

@@ -6,7 +6,7 @@ import TestSupport
 struct ByteMutator {
     private var random: SeededGenerator
 
-    /// Numbers that are likely to expose errors in decoders, as varints and with a fixed size.
+    /// Numbers that are likely to expose errors in decoders, each encoded as a varint and as eight bytes.
     private static let extremes: [[UInt8]] = {
         let numbers: [UInt64] = [
             0, 1, 0x7f, 0x80, 0xffff, 1 << 31, 1 << 32 - 1, 1 << 32, 1 << 63, .max - 1, .max,
@@ -20,7 +20,7 @@ struct ByteMutator {
 
     mutating func pick(below count: Int) -> Int { Int.random(in: 0..<count, using: &random) }
 
-    /// One to four changes of one of the inputs; parts may come from the others.
+    /// Picks one of the inputs and makes one to four changes to it, which may copy parts of the other inputs.
     mutating func mutate(anyOf corpus: [[UInt8]]) -> [UInt8] {
         mutate(corpus[pick(below: corpus.count)], withPartsOf: corpus)
     }
@@ -62,7 +62,7 @@ struct ByteMutator {
         }
     }
 
-    /// A range of mostly few bytes.
+    /// Returns a random range that begins at `offset` and is usually at most 16 bytes long.
     private mutating func range(in bytes: [UInt8], from offset: Int) -> Range<Int> {
         let longest = pick(below: 4) == 0 ? bytes.count : 16
         return offset..<min(bytes.count, offset + 1 + pick(below: max(1, longest)))

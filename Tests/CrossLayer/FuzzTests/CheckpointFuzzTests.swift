@@ -3,7 +3,7 @@ import MetricsModel
 import TestSupport
 import Testing
 
-/// Damages copies of heads, which are read at the start of a process.
+/// Damages the checkpoints of heads, which a process reads when it starts.
 @Suite struct CheckpointFuzzTests {
     @Test func `a damaged copy of series is restored or refused`() throws {
         let copies = try (1...6).map { try Self.copy(seed: $0) }

@@ -3,7 +3,7 @@ import TestSupport
 
 /// Runs a decoder on damaged inputs.
 ///
-/// The current input is in a file, in case it ends the process.
+/// With `ENGRAM_FUZZ_SECONDS`, each input is first written to a file, so that it can be found after a crash.
 enum FuzzRun {
     /// - Parameters:
     ///   - cases: The number of inputs of a thorough run without `ENGRAM_FUZZ_SECONDS`.
@@ -20,7 +20,7 @@ enum FuzzRun {
         let settings = FuzzSettings.current(seed: seed)
         var mutator = ByteMutator(seed: settings.seed)
         let last = LastCase(name)
-        // Writing each of many thousand inputs would take longer than decoding it.
+        // Only long runs write each input to the file, because writing takes longer than decoding.
         let isLong = settings.seconds != nil
         var accepted = 0
         let total = settings.run(name, cases: cases) { _ in

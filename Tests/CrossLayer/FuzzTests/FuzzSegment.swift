@@ -67,7 +67,7 @@ struct FuzzSegment {
                 )
             }
         }
-        // Unlike any sample of another record.
+        // The timestamps depend on the seed and the record's number, so no other record has the same samples.
         let base =
             1_700_000_000_000 + Int64(seed % 1000) * 1_000_000_000 + Int64(number) * 1_000_000
         for index in 0...Int64.random(in: 0...12, using: &random) {

@@ -39,7 +39,8 @@ import Testing
             let segment = segments[mutator.pick(below: segments.count)]
             // The damage may also insert intact frames that belong to other segments.
             let damaged = mutator.mutate(segment.bytes, withPartsOf: segments.map(\.bytes))
-            // A file that has received the intact header of another segment is a damaged copy of that segment.
+            // If the damage has put the intact header of another segment into the file, check the file as a damaged
+            // copy of that other segment.
             let owners = (0..<2).compactMap { copy in
                 segments.first { damaged.dropFirst(copy * 32).starts(with: $0.bytes.prefix(32)) }
             }
@@ -68,7 +69,7 @@ import Testing
             guard !headerHit else { return true }
             let found = FuzzSegment.read(bytes)
             let kept = segment.expected.indices.filter { !hit.contains($0) }
-            // Some bytes may have been changed back by a second change: then a record is there nevertheless.
+            // Records that were hit are not required to be missing, because a second change may have undone the first.
             let missing = kept.filter { !found.contains(segment.expected[$0]) }
             #expect(missing.isEmpty, "records \(missing) were not damaged")
             #expect(found.allSatisfy { segment.expected.contains($0) }, "a record was invented")

@@ -4,7 +4,9 @@ import PrometheusBlocks
 import TestSupport
 import Testing
 
-/// Damages the files of Prometheus; chunks and records also behind their checksums.
+/// Damages the files of Prometheus.
+///
+/// Damaged chunks and records are also passed directly to their decoders, so that no checksum rejects them first.
 @Suite struct PrometheusFilesFuzzTests {
     private struct MemoryFile: ByteSource {
         let name = "file"

@@ -5,7 +5,7 @@ import Testing
 
 @testable import Ruling
 
-/// Whatever a tenant writes into a template, it is refused, fails or gives a text, within the limits.
+/// Checks that any template from a tenant is refused, fails or produces text, and always stays within the limits.
 @Suite struct TemplateFuzzTests {
     private static let context = {
         let labels: TextMap = [
@@ -42,7 +42,7 @@ import Testing
             #expect(text.utf8.count <= TemplateBudget.maximumTextSize, "\(template.source)")
             return true
         case .failed(let message):
-            // A cut character and the ellipsis come on top.
+            // Truncating a message adds up to 6 bytes: a replacement for a split character, and the ellipsis.
             #expect(message.utf8.count <= Template.maximumMessageSize + 6, "\(template.source)")
         case .needs(let query):
             #expect(context.answers[bytesOf: query] == nil, "\(template.source)")

@@ -76,7 +76,7 @@ import TextFormats
             for row in series.rows.indices {
                 let labels = try? Labels(validating: series.withKey(ofRow: row) { Array($0) })
                 #expect(labels?.name.isEmpty == false)
-                // Text that is not UTF-8 would change.
+                // The labels must be valid UTF-8; otherwise this round trip through strings would change them.
                 #expect(labels.map { Labels($0.pairs.map { ($0.name, $0.value) }) } == labels)
             }
             guard let reason = series.unreadable?.firstReason else { return true }

@@ -38,7 +38,7 @@ import Testing
         #expect(accepted > 0 && accepted < total)
     }
 
-    /// Removes labels from the keys of a copied body, as for HA replicas.
+    /// Removes labels from the series keys in a copy of the body, as HA deduplication does with the replica label.
     private static func dropLabels(of body: [UInt8], limits: WriteRequestLimits) {
         var buffer = ReusableBuffer()
         var request = DecodedWriteRequest()

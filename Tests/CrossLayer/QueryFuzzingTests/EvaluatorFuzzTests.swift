@@ -87,7 +87,7 @@ import Testing
         guard let expression = try? Parser.parse(text, features: .all),
             let plan = try? QueryPlan(expression: expression, text: text, parameters: parameters)
         else { return false }
-        // Samples outside of the planned ranges are removed or not; both must be safe.
+        // The evaluation must be safe both with and without the samples outside of the planned ranges.
         let whole = plan.selectors.map { selector in
             data.series.filter { selector.matchers.allMatch($0.labels) }
         }

@@ -44,8 +44,8 @@ import Testing
             _ = try? QueryPlan(expression: expression, text: query, parameters: parameters)
         }
         let text = expression.description
-        // `offset NaN` and powers of infinity are printed as in Prometheus, which does not parse to the same
-        // tree.
+        // `offset NaN` and powers of infinity are printed as Prometheus prints them, and that text does not parse back
+        // to the same tree.
         if text.contains("--106751d") || text.contains("+Inf ^") { return true }
         // `Inf` is printed with a sign, which needs one more level of nesting than a query at the limit has left.
         if text.contains("+Inf"), (try? Parser.parse("(\(query)\n)", features: .all)) == nil {

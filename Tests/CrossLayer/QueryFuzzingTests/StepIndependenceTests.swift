@@ -70,7 +70,7 @@ import Testing
         )
     }
 
-    /// Three copies of the data with values whose sums are not exact, each for another time.
+    /// Returns three copies of each series, each with a random first sample and scaled so that sums are not exact.
     private static func series(
         _ data: DataSet,
         _ random: inout SeededGenerator

@@ -65,7 +65,7 @@ import Testing
     @Test func `a fresh copy of a disk ends, and its original goes on`() throws {
         try Scenario.play { scenario in
             let (original, copy) = (scenario.ingesters[0], scenario.cluster.addMachine())
-            // This run leaves a log on the disk, which is then given the original's identity.
+            // Run `copy` once so that its disk has a log. The disk then gets the identity of the original's disk.
             copy.start()
             try scenario.waitUntilReady()
             copy.terminate()

@@ -7,12 +7,12 @@ import Testing
 @testable import ClusterSimulation
 
 @Suite struct MissingCopyTests {
-    /// The defaults of a real cluster, so that no flush of a window helps.
+    /// The production defaults, whose windows are so long that no regular flush can help the test to pass.
     private static let real: @Sendable (inout RoleSettings) -> Void = {
         ($0.ingestion, $0.membership) = (IngestionSettings(), MembershipSettings())
     }
 
-    /// `SPOT_MINUTES` makes it longer.
+    /// The environment variable `SPOT_MINUTES` sets the simulated duration; the default is 15 minutes.
     @Test(arguments: [1, 2])
     func `a cluster that loses a machine every five minutes fails no request`(
         ingestersPerZone: Int

@@ -2,7 +2,7 @@ import Testing
 
 @testable import ClusterSimulation
 
-/// Processes that start while the database is away.
+/// Processes that start while the database is unavailable.
 @Suite struct OutageRestartTests {
     @Test func `distributors and queriers go on from the last known ring`() throws {
         try Scenario.play(webhook: Webhook()) { scenario in

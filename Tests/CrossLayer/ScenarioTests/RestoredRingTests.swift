@@ -49,7 +49,7 @@ import Testing
             scenario.queryOften(for: 60)
             #expect(scenario.cluster.figures[.lossWarning] > 0)
 
-            // A later term does not list them again.
+            // Another restart of the database begins a new term, which must not list the newcomers as unchecked again.
             scenario.database.stopServer()
             scenario.database.startServer(clockError: 0)
             scenario.wait(5)
@@ -131,7 +131,7 @@ import Testing
     @Test func `a query that waits until the ring is whole again does not answer by the empty one`()
         throws
     {
-        // The ring recovers sooner than a query stops waiting.
+        // With these short intervals, the ring recovers before a waiting query gives up.
         let settings: @Sendable (inout RoleSettings) -> Void = {
             $0.membership.pollInterval = .milliseconds(500)
             $0.membership.heartbeatInterval = .seconds(2)

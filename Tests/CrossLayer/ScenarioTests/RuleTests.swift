@@ -101,7 +101,7 @@ import Testing
             }
             try scenario.wait(atMost: 400) { lags().count >= 5 }
 
-            // The restart begins 25 s before an evaluation, and the sender tries again only after that.
+            // The restart begins 25 s before an evaluation, and the sender retries only after that evaluation is due.
             let last = try #require(
                 cluster.series("lag[1h]", of: scenario.client)?.first?.timestamps.last
             )
@@ -198,7 +198,7 @@ extension Scenario {
         )
     }
 
-    /// Whether so many queriers run, and each evaluates some of the groups.
+    /// Whether exactly `queriers` queriers run and share the `count` groups, with at least one group each.
     fileprivate func areGroupsShared(_ count: Int, by queriers: Int) -> Bool {
         let counts = cluster.queriers.compactMap { $0.role?.ruler?.groups(of: client.tenant).count }
         return counts.count == queriers && counts.reduce(0, +) == count && !counts.contains(0)

@@ -48,7 +48,8 @@ import Testing
                 scenario.cluster.network.cut(from: querier.name, to: "database", true)
             }
             for ingester in shard { ingester.setReadOnly(true) }
-            // The successors take writes only when a querier's copy of the ring has expired.
+            // The ingesters that replace the read-only ones get no writes until the queriers' copies of the ring
+            // expire.
             #expect(
                 scenario.writtenIngesters().allSatisfy { written in
                     shard.contains { $0 === written }
@@ -170,7 +171,7 @@ import Testing
             let watch = try #require(querier.role).watch
             let comparison = ShardComparison(of: watch, server.assembly.roles) {
                 [database = scenario.database] prefix in
-                // The name of such a lease ends with its holder and a number.
+                // The name of each of these leases ends with `/holder/number`; extract the holder.
                 database.leases.filter {
                     $0.key.contains(prefix) && $0.value.expiresAt >= database.now
                 }

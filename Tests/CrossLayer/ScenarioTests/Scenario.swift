@@ -6,16 +6,17 @@ import Testing
 
 @testable import ClusterSimulation
 
-/// A cluster on virtual time for one story, with a tenant that writes and queries all the time.
+/// A cluster on virtual time for one test, with a tenant that writes and queries all the time.
 ///
-/// Nothing fails unless the story says so. Every answer is compared with the samples that were acknowledged.
+/// Nothing fails unless the test's script, called `story`, makes it fail. Every query result is compared with the
+/// samples that were acknowledged.
 struct Scenario {
     let cluster: SimulatedCluster
     /// The process that sends the writes of the tenant.
     let writer: SimulatedProcess
 
     var client: Client { cluster.clients[0] }
-    /// The first three are in the three zones, and so are the next three.
+    /// The ingesters; the first three are in three different zones, and so are the next three.
     var ingesters: [IngesterMachine] { cluster.machines }
     var database: SimulatedDatabase { cluster.database }
     var ring: [String] { database.members.keys.sorted() }
@@ -78,7 +79,7 @@ struct Scenario {
     /// Sends one write, and returns whether it is acknowledged.
     func write() -> Bool { succeeds { [client] in await client.write(tries: 1) } }
 
-    /// Queries the last seconds through each querier that runs, and returns which of them answer.
+    /// Queries the last `seconds` seconds through each running querier, and returns whether each query succeeded.
     func query(last seconds: Int64 = 36_000, as other: Client? = nil) -> [Bool] {
         cluster.queriers.filter { $0.process != nil }.map { querier in
             succeeds { [client] in await (other ?? client).query(to: querier, seconds: seconds) }
@@ -92,7 +93,7 @@ struct Scenario {
         }
     }
 
-    /// Stops an ingester in order, starts it again, and waits until it is ready.
+    /// Stops an ingester gracefully, starts it again, and waits until it is ready.
     func restart(_ ingester: IngesterMachine, at place: SourceLocation = #_sourceLocation) throws {
         ingester.terminate()
         try wait(at: place) { !ingester.isRunning }

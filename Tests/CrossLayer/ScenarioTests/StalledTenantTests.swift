@@ -9,7 +9,7 @@ import Testing
 
 /// The database refuses the blocks of one tenant, and then ingesters fail.
 @Suite struct StalledTenantTests {
-    /// The defaults of a real cluster, so that no flush of a window helps.
+    /// The production defaults, whose windows are so long that no regular flush can help the test to pass.
     private static let real: @Sendable (inout RoleSettings) -> Void = {
         ($0.ingestion, $0.membership) = (IngestionSettings(), MembershipSettings())
     }

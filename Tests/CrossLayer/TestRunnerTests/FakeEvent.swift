@@ -34,7 +34,7 @@ struct FakeEvent {
         return Self(kind: "testEnded", test: test, symbol: "skip", text: text)
     }
 
-    /// The JSON lines that declare the tests of the events, followed by those of the events.
+    /// Returns JSON lines that first declare each test and then report the events.
     static func stream(_ events: [Self], target: String) -> String {
         let declarations = Set(events.map(\.test)).sorted().map { test in
             let hasCases = events.contains { $0.test == test && $0.kind == "testCaseStarted" }

@@ -22,7 +22,8 @@ final class FakePackage {
     init() throws {
         let path = ".build/debug/engramPackageTests.xctest"
         try write(Self.program, to: path + ".text")
-        // A child of another test may inherit a file that this process writes, and nobody can execute it meanwhile.
+        // Let `install` create the executable. If this process wrote it, a child process of another test could inherit
+        // the open file, and a file that is open for writing cannot be executed.
         let file = folder.appending(path: path).path
         try Command.run(["install", file + ".text", file])
     }

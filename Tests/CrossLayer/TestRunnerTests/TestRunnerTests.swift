@@ -1,7 +1,7 @@
 import Foundation
 import Testing
 
-/// Checks what `scripts/run-tests` makes of the events and the end of a test process.
+/// Checks how `scripts/run-tests` interprets the events and the exit of a test process.
 @Suite struct TestRunnerTests {
     private static let hang = "exec tail -f /dev/null"
     private let package: FakePackage

@@ -21,7 +21,7 @@ import Testing
             ("(a|b)-x", ["a-x": true, "b-x": true, "-x": false, "a": false]),
             ("x-(a|(?:b|c)d)-(1|2)", ["x-a-1": true, "x-cd-2": true, "x-c-2": false]),
             ("^a$|^b", ["a": true, "b": true, "ab": false]),
-            // Gaps at the end, at the start, on both sides, between
+            // Wildcards at the end, at the start, on both sides, and between literals
             ("foo.*", ["foo": true, "foobar": true, "fo": false, "xfoo": false, "foo\n": true]),
             ("foo.+", ["foo": false, "fooé": true, "foo\n": true]),
             (".*foo", ["foo": true, "xfoo": true, "foox": false]),

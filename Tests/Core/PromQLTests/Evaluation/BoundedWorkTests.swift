@@ -45,7 +45,7 @@ import Testing
     private static let falling =
         #"(vector(-time()) or label_replace(vector(-time()), "a", "b", "", ""))"#
 
-    /// Each expression does some millions of units of work in one operation, which `plain` leaves out.
+    /// Each `expression` has one operation that does millions of units of work; `plain` lacks that operation.
     @Test(arguments: [
         (#"label_replace(\#(values), "v", "", "", "")"#, "vector(time())", "2500s:1s"),
         (
@@ -97,7 +97,7 @@ import Testing
         let error = #expect(throws: EvaluationError.self) {
             try Self.checks(in: "last_over_time((\(pairs))[4000s:1s])", memory: memory)
         }
-        // The result takes 32 MB, which the error would name if it were built first.
+        // The result takes 32 MB. If it were built before the charge, the error would report that size.
         guard case .outOfMemory(let shortage) = error else {
             Issue.record("\(String(describing: error))")
             return

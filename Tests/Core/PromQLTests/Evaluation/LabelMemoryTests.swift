@@ -38,7 +38,9 @@ import Testing
         #expect(source.madeCount.load(ordering: .relaxed) < 150)
     }
 
-    /// All series take 10 MB; the results of these queries are small, or replace their operands.
+    /// The labels of all series take 10 MB, so the operands of each query fit within its limit.
+    ///
+    /// The results are small or replace their operands, so it is the keys of the groups that exceed the limit.
     @Test(arguments: [
         ("m unless m", 25), ("m > m", 25), ("histogram_quantile(0.5, m)", 15),
         ("count_values by (n, v) (\"x\", m)", 15), ("histogram_quantiles(m, \"q\", 0.5)", 25),

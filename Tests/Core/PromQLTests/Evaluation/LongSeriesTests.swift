@@ -12,7 +12,7 @@ import Testing
         values: (0..<12_000).map { Double($0 % 977) }
     )
 
-    /// Steps of one second with windows of 400 samples: 4.8 million samples in all windows.
+    /// The range functions to test, each on 12,000 windows of up to 400 samples, or about 4.8 million in total.
     private static let functions = [
         "rate", "increase", "delta", "sum_over_time", "avg_over_time", "max_over_time",
         "stddev_over_time", "changes", "quantile_over_time",

@@ -6,9 +6,9 @@ import Testing
 
 /// Operators on vectors with many elements; their results are compared with simple rules.
 @Suite struct ManyElementsTests {
-    /// There are few distinct values, so that the order decides between equal ones.
+    /// Series with few distinct values, so that ties are common and the order of the elements has to break them.
     ///
-    /// Some elements end early, and one is NaN.
+    /// Some series end early, and one has only NaN values.
     private static let series: [SeriesSamples] = {
         var random = SeededGenerator(seed: 11)
         return (0..<500).map { number in

@@ -124,7 +124,7 @@ import Testing
         }
     }
 
-    /// Labels, times and bits of values, series by series, and all annotations.
+    /// Returns the result as lines: one for each series with its exact values, then annotations and sample counts.
     private func evaluate(_ text: String, _ workers: any EvaluationWorkers) throws -> [String] {
         let result = try run(text, FaultySeries(series: Self.series), workers)
         guard case .matrix(let matrix) = result.value else { return [] }

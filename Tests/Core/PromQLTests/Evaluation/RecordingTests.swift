@@ -45,10 +45,10 @@ import Testing
         ("sum(metric)", [10, 10, 10, 10], [110, 10, 10, 870]),
         ("rate(metric{n=\"1\"}[30s])", [3, 3, 3, 3], [11, 1, 1, 87]),
         ("metric{n=\"1\"} offset 95s", [1, 1, 1, 1], [1, 1, 1, 97]),
-        // An expression that is the same at all steps counts for each step, but is read once.
+        // An expression that is the same at all steps counts as processed at each step, but as read only once.
         ("sum(sum_over_time(metric[30s] @ 50))", [30, 30, 30, 30], [1000, 0, 0, 0]),
         ("scalar(metric{n=\"1\"} @ 50) + metric{n=\"1\"}", [2, 2, 2, 2], [111, 1, 1, 87]),
-        // The results of a subquery count when they are in its windows.
+        // A result of a subquery counts as processed at each step whose window contains it.
         ("max_over_time(metric{n=\"1\"}[30s:10s])", [3, 3, 3, 3], [103, 1, 1, 1]),
         ("vector(1)", [0, 0, 0, 0], [0, 0, 0, 0]),
     ])
@@ -83,7 +83,7 @@ import Testing
         func work(_ node: PlanNode) -> QueryTrace.NodeWork? { trace.nodes[node.sourceRange] }
         let root = trace.tree.root
         let (sum, top) = (root.children[0], root.children[1])
-        // The aggregation computes the elements that are streamed to it.
+        // The elements of `rate` are computed while they are streamed to `sum`, so `sum` records their samples.
         #expect(work(sum)?.samplesRead == 1000)
         #expect(work(sum)?.elementCount == 1)
         #expect(work(sum.children[0])?.samplesRead == 0)

@@ -29,8 +29,7 @@ struct SeriesShape: Sendable {
             time += isRegular ? interval : Int64.random(in: 1...2 * interval, using: &random)
             if Int.random(in: 0..<40, using: &random) == 0 { time += 20 * interval }
         }
-        // Windows with few samples, with slightly more than the limit for short ones, and with nearly all
-        // samples.
+        // The number of samples per window: a few, around `SumKernel.shortCount` (32), or nearly the whole series.
         let counts: [Int64] = [2, 5, 31, 33, 60, 200]
         let count = counts.randomElement(using: &random) ?? 1
         range = max(1, count * interval + Int64.random(in: -1...1, using: &random))

@@ -28,7 +28,7 @@ struct ThreadWorkers: EvaluationWorkers {
     private final class Work: Sendable {
         private let count: Int
         private let isBackward: Bool
-        /// Nil when everything is done, so that a thread that ends later does not keep it alive.
+        /// The closure to run; nil once all work is done, so that a thread that ends later does not keep it alive.
         private let body: Mutex<(@Sendable (Int) -> Void)?>
         private let taken = Atomic(0)
 

@@ -28,7 +28,7 @@ import Testing
         for (name, function) in [
             "sum_over_time": WindowModel.sum, "avg_over_time": WindowModel.average,
         ] {
-            // Compensation leaves an error of second order relative to the added values.
+            // Compensated summation leaves a second-order rounding error, so the slack grows with the largest value.
             let size = series.values.reduce(0) { $1.isFinite ? max($0, $1.magnitude) : $0 }
             let slack = size * 260 * 1e-30
             func areSame(_ left: Double, _ right: Double) -> Bool {

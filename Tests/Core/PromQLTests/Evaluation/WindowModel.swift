@@ -6,7 +6,7 @@ enum WindowModel {
     struct Contents {
         let times: [Int64]
         let values: [Double]
-        /// Milliseconds, excluded.
+        /// The exclusive start of the window, in milliseconds.
         let start: Int64
         let end: Int64
 
@@ -102,7 +102,7 @@ enum WindowModel {
 
     /// The compensated mean in order of time.
     ///
-    /// If the sum overflows, it continues with means.
+    /// If the sum would overflow, the computation switches to a running mean.
     static func average(_ values: [Double]) -> Double {
         var (sum, rest, count) = (values[0], 0.0, 1.0)
         var isMean = false

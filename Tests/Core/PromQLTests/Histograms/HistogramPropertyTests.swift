@@ -42,8 +42,8 @@ import Testing
             histogram.positive = buckets(0...Int32(histogram.customBounds.count), &generator)
         } else {
             histogram.schema = Int8.random(in: -2...3, using: &generator)
-            // Powers of 16 are bounds in all schemas that are used here. If thresholds cut buckets, the result
-            // would depend on the order of additions.
+            // The zero threshold is 0 or a power of 16, which is a bucket bound in every schema used here. With a
+            // threshold inside a bucket, a sum of histograms would depend on the order of the additions.
             let exponent = [-8, -4, 0, 4].randomElement(using: &generator) ?? 0
             histogram.zeroThreshold = exponent == -8 ? 0 : BucketBounds.upper(exponent, schema: 0)
             histogram.zeroCount = Double(Int.random(in: 0...5, using: &generator))

@@ -69,7 +69,7 @@ func isClose(_ left: Double, _ right: Double) -> Bool {
     return difference / min(total, .greatestFiniteMagnitude) < 1e-6
 }
 
-/// Compares histograms like the test scripts; reset hints only on request.
+/// Compares histograms as the test scripts do, and ignores reset hints unless `comparingHints` is true.
 func isClose(_ left: Histogram?, _ right: Histogram?, comparingHints: Bool = false) -> Bool {
     guard let left = left?.compacted(), let right = right?.compacted() else {
         return left == nil && right == nil

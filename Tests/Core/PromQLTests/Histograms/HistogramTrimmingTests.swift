@@ -4,7 +4,9 @@ import Testing
 @testable import PromQL
 
 @Suite struct HistogramTrimmingTests {
-    /// A limit, the histogram below it and the one above it; nil if it is unchanged.
+    /// A limit, and the expected histograms when trimming keeps the part below it and the part above it.
+    ///
+    /// A nil histogram means that trimming changes nothing.
     typealias Case = (limit: Double, below: Histogram?, above: Histogram?)
 
     private func check(_ histogram: Histogram, _ cases: [Case]) {

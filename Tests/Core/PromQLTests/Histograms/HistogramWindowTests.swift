@@ -208,7 +208,7 @@ import Testing
         )
         let window = Self.window(deltas, range: 150, at: 180)
         let increase = deltas.growth(over: window, isCounter: true, isRate: false)
-        // The first sample in the window began just after 0, before the window, so it is extrapolated.
+        // The window's first sample has a start timestamp of 1 ms, before the window, so the increase is extrapolated.
         #expect(isClose(increase.value?.count ?? .nan, 150))
         let single = Self.series(every: 60, Self.counter([0, 42]), starts: [0, 30_000])
         let alone = Self.window(single, range: 50, at: 60)
@@ -228,7 +228,7 @@ import Testing
     }
 
     @Test func `Start timestamps of cumulative and delta samples`() {
-        // One sample each minute from 2m on. Every third one begins a new count.
+        // One sample each minute from 2m on. Every third sample has a new start timestamp.
         let times = (0..<15).map { Int64($0 + 2) * 60_000 }
         let restarts: [Int64] = [30_000, 60_000, 59_999, 1000, 1]
         let starts = times.indices.map {

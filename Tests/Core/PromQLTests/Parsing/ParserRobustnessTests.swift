@@ -62,8 +62,8 @@ import Testing
         let parameters = QueryParameters(start: 0, end: 3_600_000, step: 15_000)
         _ = try? QueryPlan(expression: expression, text: query, parameters: parameters)
         let text = expression.description
-        // `offset NaN` and powers of infinity are printed as in Prometheus, which does not parse to the same
-        // tree.
+        // `offset NaN` and powers of infinity are printed as Prometheus prints them, and that text does not parse back
+        // to the same tree.
         if text.contains("--106751d") || text.contains("+Inf ^") { return true }
         #expect((try? Parser.parse(text, features: .all).description) == text, "from \(query)")
         #expect((try? Parser.parse(expression.pretty, features: .all).description) == text)

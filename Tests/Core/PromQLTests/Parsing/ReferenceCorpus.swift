@@ -4,7 +4,7 @@ import TestSupport
 
 /// The reference files with valid and invalid queries, if they exist next to the package.
 struct ReferenceCorpus {
-    /// One line: the switches, and the other columns decoded.
+    /// One line of a file: the language features from its first column, and its other columns decoded from JSON.
     struct Entry {
         var features: LanguageFeatures
         var columns: [String]

@@ -35,7 +35,7 @@ import Testing
             return
         }
         #expect(found.bitPattern == value.bitPattern || (found.isNaN && value.isNaN))
-        // `time()` is not a literal, so the evaluation does the same arithmetic.
+        // `time()` is not a literal, so this query is not folded, and the evaluator has to do the same arithmetic.
         let computed = query.replacing("0", with: "(time() * 0)", maxReplacements: 1)
         if query.hasPrefix("0") || query.hasPrefix("-(0)") {
             let other = try Evaluator.evaluate(try Self.plan(computed), data: [])

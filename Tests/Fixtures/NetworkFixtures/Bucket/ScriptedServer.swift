@@ -10,7 +10,7 @@ final class ScriptedServer: Sendable {
         let headers: [String: String]
         let body: String
 
-        /// The ID of the access key that has signed it.
+        /// The ID of the access key that signed the request.
         var keyID: String? {
             headers["authorization"]?.firstMatch(of: /Credential=([^\/]*)/).map { String($0.1) }
         }

@@ -13,7 +13,7 @@ import Testing
 /// A client whose waits take no time, with its clock, metrics and log.
 struct TestClient {
     var store: S3Client
-    /// It starts at the real time, because real servers check the time of a signature.
+    /// The clock starts at the real time, because real servers check the time of a signature.
     let clock = ManualClock(sleep: .skips, wallClock: SystemClock.now())
     let registry = PrometheusMetricsRegistry()
     let log = CapturedLog()

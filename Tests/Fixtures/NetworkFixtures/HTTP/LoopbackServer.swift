@@ -105,7 +105,7 @@ struct LoopbackServer {
         }
     }
 
-    /// A test ends by cancellation, which the framework logs as an error.
+    /// A logger that hides errors, because tests end by cancellation, which the framework logs as an error.
     private static var logger: Logger {
         var logger = Logger(label: "test")
         logger.logLevel = .critical
@@ -133,7 +133,7 @@ struct LoopbackServer {
             )
         )
         parts.resources = TenantResources(ledger: ledger)
-        // Only its client can end a slow query within the time limit of a test.
+        // The query timeout is longer than any test, so a slow query ends only if its client ends it.
         var settings = QueryingSettings()
         settings.timeout = 3_600_000
         parts.query = QueryAPI(

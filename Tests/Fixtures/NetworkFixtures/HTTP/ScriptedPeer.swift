@@ -7,7 +7,7 @@ import Testing
 final class ScriptedPeer: Sendable {
     private let received = Mutex("")
 
-    /// Serves one connection while the body runs with its port.
+    /// Serves one connection while `body` runs; `body` gets the server's port.
     func run(_ answers: [String], _ body: (Int) async throws -> Void) async throws {
         let server = try await ServerBootstrap(group: .singletonMultiThreadedEventLoopGroup)
             .bind(host: "127.0.0.1", port: 0) { channel in

@@ -2,7 +2,7 @@ import ClusterInterface
 import MetricsModel
 import Synchronization
 
-/// An ingester that does what a test tells it, and counts.
+/// An ingester that calls the closures of a test, and counts its concurrent writes.
 final class FakeIngester: IngesterClient {
     typealias Write = @Sendable (WriteBatch) async throws -> WriteAnswer
     typealias Select = @Sendable (SelectRequest) async throws -> [SelectedSeries]
@@ -51,7 +51,7 @@ final class FakeIngester: IngesterClient {
         return departure < .max ? departure + 1 : .max
     }
 
-    /// Answers if the querier names no ingesters, or "a" and "b" for a query from −5.
+    /// Returns nil unless `known` is empty, or `known` is `["a", "b"]` and `start` is −5.
     func wholeSince(
         _ tenant: TenantID,
         departure: Int64,

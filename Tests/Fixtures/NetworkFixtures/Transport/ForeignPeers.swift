@@ -127,7 +127,7 @@ struct ForeignServer {
         /// Ends the stream without a status.
         case noStatus
         case reset(HTTP2ErrorCode)
-        /// Ends the connection and says that it has not begun this call.
+        /// Sends a GOAWAY frame which says that the server has not begun this call.
         case excluded
         /// Reads nothing more from this connection.
         case silence
@@ -138,7 +138,7 @@ struct ForeignServer {
     /// The handler of each method; a method without a handler gets the status "unimplemented".
     var methods: [IngesterMethod: Method]
     var ending: @Sendable (IngesterMethod) -> Ending = { _ in .success }
-    /// Whether the server reads no messages, so that clients fill the window of the stream.
+    /// Whether the server reads no messages, so that clients fill the stream's flow-control window.
     var takesNothing = false
 
     /// Runs the server while the body runs.

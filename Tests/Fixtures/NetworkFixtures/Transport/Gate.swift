@@ -1,6 +1,6 @@
 import Synchronization
 
-/// A door that opens once and stays open.
+/// A latch that tasks can wait for; once opened, it stays open.
 final class Gate: Sendable {
     private struct State {
         var isOpen = false
@@ -18,7 +18,7 @@ final class Gate: Sendable {
         for waiter in waiters { waiter.resume() }
     }
 
-    /// Returns once the gate is open, whatever happens to the task.
+    /// Returns once the gate is open, and not earlier even if the task is cancelled.
     func wait() async {
         await withCheckedContinuation { continuation in
             let isOpen = state.withLock { state in

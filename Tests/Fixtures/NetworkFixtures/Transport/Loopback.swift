@@ -5,7 +5,7 @@ import Testing
 
 @testable import ClusterTransport
 
-/// Servers and clients of this process for one test; all have ended when the calls return.
+/// Runs servers and clients inside the test's process, and stops them before each function returns.
 enum Loopback {
     /// Settings under which a broken connection is noticed and made again quickly.
     static var settings: TransportSettings {

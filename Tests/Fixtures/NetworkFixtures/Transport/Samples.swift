@@ -4,7 +4,9 @@ import MetricsModel
 import TestSupport
 
 extension WriteBatch {
-    /// A batch of random rows, which may have no samples; if `keys` is true, about half of them have a key.
+    /// Returns a batch of random rows; a row may have no samples.
+    ///
+    /// If `keys` is true, about half of the rows have a series key.
     static func random(
         rows: Int,
         samplesPerRow: ClosedRange<Int>,
@@ -33,7 +35,7 @@ extension WriteBatch {
         return batch
     }
 
-    /// What a distributor sends all day: known series, one sample each, of one scrape.
+    /// Returns a typical steady-state batch: one scrape of known series, with one sample each and no keys.
     static func steady(tenant: TenantID, rows: Int, time: Int64 = 1_700_000_000_000) -> WriteBatch {
         var batch = WriteBatch(tenant: tenant)
         for row in 0..<rows {

@@ -9,11 +9,13 @@ struct DayFixture {
     static let hour: Int64 = 3_600_000
 
     var tenant = TenantID.anonymous
-    /// The samples of all blocks; the first of several with the same timestamp counts.
+    /// The samples of all blocks; if a series has several with the same timestamp, the one added first is kept.
     var expected: [Labels: SampleColumns] = [:]
     var blocks: [NewBlock] = []
 
-    /// Twelve windows of two hours, each flushed by two ingesters with some common series, and a late block.
+    /// Returns a day of twelve two-hour windows, plus one block of out-of-order samples.
+    ///
+    /// Each window is flushed by two ingesters that have some series in common.
     static func replicated(
         seriesCount: Int = Effort.quick(10, thorough: 30),
         seed: UInt64 = 1

@@ -93,7 +93,9 @@ extension StoreFixture {
         try await BucketSweep(managed(bucket, change: change)).run(onlyIfDue: false)
     }
 
-    /// A bucket to which the blocks of ``DayFixture`` are due to move, with no delay before deleting released objects.
+    /// Returns a managed bucket for which the blocks of ``DayFixture`` are old enough to be moved.
+    ///
+    /// Released objects are deleted without delay.
     func managed(
         _ bucket: MemoryBucket,
         change: (inout MovingSettings) -> Void = { _ in }

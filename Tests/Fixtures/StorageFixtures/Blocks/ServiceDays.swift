@@ -7,7 +7,7 @@ import PromQL
 import Querying
 import StorageSchema
 
-/// Blocks of one day each with the requests of five services, and a query for one of the services.
+/// Builds one-day blocks with the metric `requests` of five services, and queries one of the services.
 enum ServiceDays {
     static let day: Int64 = 86_400_000
 
