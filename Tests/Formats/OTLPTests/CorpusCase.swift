@@ -4,7 +4,7 @@ import OTLP
 import TestSupport
 import Testing
 
-/// A request with what Prometheus makes of it, from `../shared/otlp`.
+/// A request and the result that Prometheus produces for it, read from `../shared/otlp`.
 struct CorpusCase: Decodable, Sendable, CustomTestStringConvertible {
     struct Expected: Decodable {
         let series: [Series]

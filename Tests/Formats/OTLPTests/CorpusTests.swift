@@ -5,11 +5,11 @@ import PromQL
 import RemoteWrite
 import Testing
 
-/// Compares with the translator of Prometheus.
+/// Compares Engram's translation of OTLP with that of Prometheus.
 ///
-/// Prometheus refuses deltas or keeps running sums of them, unless it is told to store them raw. So its running sums
-/// are compared with the sums of the deltas that Engram stores, and a delta that it refuses has to be stored with the
-/// label for deltas.
+/// Unless Prometheus is told to store raw deltas, it either converts them to running sums or refuses them. If it
+/// converts them, the test adds up the deltas that Engram stores and compares the sums. If it refuses them, Engram must
+/// store them with the label `__temporality__="delta"`.
 @Suite struct CorpusTests {
     private typealias Row = Translated.Row
 
@@ -39,7 +39,8 @@ import Testing
             metadata.removeAll { $0.kind == .unknown }
             errors = []
         }
-        // Of a key that is sent twice the last value counts; Prometheus translates it so, but fails to store it.
+        // If a key is sent twice, its last value counts. Prometheus translates the request in the same way, but then
+        // fails to store it, so that error is ignored.
         errors.removeAll { $0.contains("is not unique") }
         #expect(
             errors.isEmpty == (translated.reason == nil),
@@ -75,7 +76,7 @@ import Testing
                 guard delta.time < row.time else { return nil }
                 sum.start = delta.start
                 sum.value += delta.value
-                // Its running sum repeats the exemplars of the first delta; Engram stores each one once.
+                // Prometheus' running sum repeats the exemplars of the first delta, while Engram stores each one once.
                 sum.exemplars = delta.exemplars
                 sum.histogram = try delta.histogram.flatMap {
                     try sum.histogram?.adding($0).histogram
@@ -110,7 +111,7 @@ import Testing
                     )
                 )
             }
-            // Of two buckets `+Inf` in one point, Prometheus stores the first.
+            // If a point has two `+Inf` buckets, Prometheus stores only the first.
             if series.labels["le"] == "+Inf", own.count == 2, own[0].time == own[1].time {
                 own.removeLast()
             }
@@ -125,7 +126,7 @@ import Testing
             }
             rows += own
         }
-        // A start after its sample is stored as unknown.
+        // Engram stores a start time that is later than its sample as 0, which means unknown.
         for index in rows.indices where rows[index].start > rows[index].time {
             rows[index].start = 0
         }

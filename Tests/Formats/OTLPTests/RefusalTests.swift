@@ -143,7 +143,7 @@ import Testing
                 "histogram",
                 [Sent.point("'explicitBounds':[\(ones)],'bucketCounts':[\(ones)]")]
             ),
-            // These two store next to nothing.
+            // The next two metrics have many points but produce almost no data to store.
             Sent.metric("sum", isDelta: true, [Self.list(Sent.point(), 500)]),
             Sent.metric("exponentialHistogram", [Self.list(Sent.point("'scale':-9"), 500)]),
         ]

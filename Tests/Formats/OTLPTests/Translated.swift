@@ -3,7 +3,7 @@ import OTLP
 import RemoteWrite
 import Testing
 
-/// What the format makes of a request.
+/// The result of translating a request with `OTLPFormat`.
 struct Translated {
     struct Row {
         var labels: Labels

@@ -8,7 +8,7 @@ import Testing
     private static let time: Int64 = 1_700_000_000_000
     private static let seed = TenantSeed(.anonymous)
 
-    /// What stands between the name of a series and its last sample.
+    /// The protobuf fields between the `__name__` label of a series and its last sample.
     struct Fields: Sendable, CustomTestStringConvertible {
         let testDescription: String
         let areLabels: Bool

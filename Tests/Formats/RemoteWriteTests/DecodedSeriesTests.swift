@@ -5,7 +5,7 @@ import Testing
 
 /// Series as a distributor gets them from different sources.
 @Suite struct DecodedSeriesTests {
-    /// Everything that can be read from them.
+    /// Everything that can be read from a `DecodedSeries`.
     private struct Content: Equatable {
         var keys: [[UInt8]] = []
         var samples: [[Sample]] = []
@@ -119,7 +119,7 @@ import Testing
         #expect(before.keys.count == 3)
         #expect(before.histograms.count == 1)
         let compact = CompactSeries(series)
-        // Memory that had other series before.
+        // Fill `series` with another request first, so that `compact` is read into memory that is already in use.
         try Self.read(TestRequest.large(series: 50), .one, into: &series)
         compact.read(into: &series)
         #expect(Content(series) == before)

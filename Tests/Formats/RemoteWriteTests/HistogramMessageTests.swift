@@ -59,7 +59,7 @@ import Testing
             positive: .init(indexes: [0, 1], counts: [0.1, 0.2])
         )
         #expect(message.histogram == expected)
-        // The field of the count decides the kind, even if the count is 0.
+        // The float count field marks a float histogram, even if the count is 0.
         let empty = try Self.decode { writer in
             writer.double(2, 0)
             writer.span(11, 5, 1)

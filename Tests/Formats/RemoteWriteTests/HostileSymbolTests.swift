@@ -106,7 +106,7 @@ import Testing
         #expect(scanned.request.sideSize <= limits.maximumKeyBytes)
         limits.maximumKeyBytes = 1 << 10
         #expect(Self.problem(body.bytes, limits: limits) == .keysTooLarge(limit: 1 << 10))
-        // The scratch memory of an earlier request is no more than what that one needed.
+        // The refused request has left only a little scratch memory allocated in `scanned`.
         #expect(scanned.request.capacity < 1 << 16)
     }
 

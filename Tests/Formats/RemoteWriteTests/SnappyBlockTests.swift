@@ -49,7 +49,8 @@ import Testing
     }
 
     @Test func `copies from before the start and beyond the end are refused`() {
-        // 200 bytes: a literal of 4 and then a copy, followed by enough input for the fast path.
+        // Each block declares 200 bytes, and has a literal of 4 bytes and then an invalid copy. `rest` makes the input
+        // long enough for the decoder's fast path.
         let rest = [UInt8](repeating: 0, count: 100)
         var buffer = ReusableBuffer()
         for copy in [
@@ -58,7 +59,7 @@ import Testing
             let block = [200, 1, 0b0000_1100, 1, 2, 3, 4] + copy + rest
             #expect(Self.decompress(block, into: &buffer) == .corrupt)
         }
-        // Copies of 64 bytes pass the end of 100.
+        // The block declares 100 bytes, but its copies of 64 bytes each produce more than that.
         let copies = [UInt8]((0..<40).flatMap { _ in [0b1111_1110, 4, 0] as [UInt8] })
         #expect(
             Self.decompress([100, 0b0000_1100, 1, 2, 3, 4] + copies, into: &buffer) == .corrupt

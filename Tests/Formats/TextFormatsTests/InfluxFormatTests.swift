@@ -73,7 +73,7 @@ import TextFormats
         #expect(reading.lines == ["last_v{t=\"a} 1"] && reading.refusedCount == 1)
     }
 
-    /// Each point has strings whose lines look like points, and may have a fault before, between or after them.
+    /// Each point has multi-line strings that look like points, and may have a syntax error outside those strings.
     @Test(arguments: Effort.seeds(0..<200 as Range<UInt64>))
     func `a fault refuses its whole point and no other`(seed: UInt64) throws {
         var random = SeededGenerator(seed: seed)
@@ -163,7 +163,10 @@ import TextFormats
         #expect(reading.values == [1] && reading.refusedCount == 1)
     }
 
-    /// The fields are different series, or they are all refused because they clash with an earlier sample.
+    /// The second line has a long tag and 1000 fields.
+    ///
+    /// Without `clashes`, each field is a different series. With it, all fields are refused because they clash with the
+    /// sample of the first line.
     @Test(arguments: [false, true])
     func `tags times fields stay within the limit of a request`(clashes: Bool) throws {
         let start = "m,t=\(String(repeating: "x", count: 2000)) "

@@ -109,7 +109,7 @@ import Testing
         }
         func times(_ count: Int) -> [Int64] { (0..<count).map { 1_700_000_000_000 + Int64($0) } }
         for round in 0..<100 {
-            // The first round needs several lines.
+            // The series of the first round has so many samples that it is written as several lines.
             let counts =
                 round == 0 ? [10_001, 250, 101] : (0..<3).map { _ in Int(random.next() % 8) }
             let labels = Labels.random(named: "a", using: &random)

@@ -40,7 +40,8 @@ import TextFormats
         for round in 0..<300 {
             let name = round.isMultiple(of: 2) ? "a:b" : String.random(using: &random)
             let labels = Labels.random(named: name, using: &random)
-            // In 2004 and 2038, the product of the seconds and 1000 may be too small.
+            // The last two times are in 2004 and 2038. In those years, a reader that multiplies the seconds by 1000 can
+            // get a result that is too small because of rounding.
             let first = [Self.time, 1_080_000_000_000, 2_150_000_000_000][round % 3]
             let samples = SampleColumns(
                 timestamps: (0..<10).map { first + $0 * 1000 + Int64(random.next() % 1000) },

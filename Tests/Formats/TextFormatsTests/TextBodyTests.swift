@@ -2,7 +2,7 @@ import RemoteWrite
 import Testing
 import TextFormats
 
-/// Bodies as people have them, in both formats.
+/// Variations that occur in real request bodies, in both the Influx and the Prometheus text format.
 @Suite struct TextBodyTests {
     private func read(_ body: [UInt8], isInflux: Bool) throws -> Reading {
         isInflux

@@ -88,7 +88,7 @@ import YAMLCoding
         }
     }
 
-    /// Mappings that merge earlier ones, and have lists of them.
+    /// Returns YAML with mappings that use aliases of earlier mappings, both in a merge key and in a list.
     private static func textWithAliases(_ random: inout SeededGenerator) -> String {
         var text =
             "- &a0 {x: \(String(repeating: "y", count: .random(in: 0...9, using: &random)))}\n"

@@ -6,7 +6,7 @@ import Testing
 @testable import NetworkFixtures
 
 @Suite(.timeLimit(.minutes(3))) struct AdmissionTests {
-    /// Has lost the samples before the time 100.
+    /// Refuses reads that begin before the time 100, like an ingester that has lost the earlier samples.
     private struct Admission: CallAdmission {
         var identity = IngesterIdentity(cluster: "one", instance: "ingester é", logID: "1")
 

@@ -31,7 +31,7 @@ import Testing
     }
 
     @Test func `a read that is cancelled while its answer comes ends`() async throws {
-        // Far more than windows and buffers of both ends hold.
+        // The answer is far larger than the flow-control windows and buffers of both ends.
         let series = SelectedSeries(
             labels: ["a": "b"],
             chunks: [

@@ -15,7 +15,7 @@ import Testing
     func `garbage is answered with an error`(method: IngesterMethod) async throws {
         for bytes: [UInt8] in [[], [1], [1, 1], [UInt8](repeating: 0xff, count: 1000)] {
             let code = try await Self.call(method, with: [bytes])
-            // The first byte is the version, which only the stream of writes refuses with its own code.
+            // The first byte is the version. Only the write stream has a separate error code for a wrong version.
             let isOtherVersion = method == .write && bytes.first == 0xff
             #expect(
                 code == (isOtherVersion ? .unimplemented : .invalidArgument),

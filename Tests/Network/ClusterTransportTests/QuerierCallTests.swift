@@ -8,7 +8,7 @@ import Testing
 @testable import NetworkFixtures
 
 @Suite(.timeLimit(.minutes(1))) struct QuerierCallTests {
-    /// Answers with a million copies of the first byte; waits if there is none.
+    /// Answers with a million copies of the request's first byte, or hangs until cancelled if the request is empty.
     private final class Echo: QuerierClient {
         let events = Mutex<[String]>([])
 

@@ -10,10 +10,10 @@ import Testing
 @testable import ClusterTransport
 @testable import NetworkFixtures
 
-/// Plays each end of a recorded connection to the other end of this version.
+/// Replays a recorded client against this version's server, and a recorded server against this version's client.
 ///
-/// `Recorded/calls` has the traffic of processes that used the library grpc-swift: two writes, a read, one that fails, and
-/// one in pieces.
+/// `Recorded/calls` has the traffic of processes that used the library grpc-swift: two writes, a successful read, a
+/// failed read, and a streamed read.
 @Suite(.timeLimit(.minutes(3))) struct RecordedCallTests {
     @Test func `a recorded client gets the answers that it got`() async throws {
         let recording = try Recording("writes-and-reads")
@@ -106,7 +106,7 @@ private struct Recording: Sendable {
 
     private var steps: [(side: Side, bytes: [UInt8])] = []
 
-    /// Reads a file with the name of a side on one line, and its bytes on the next ones.
+    /// Reads a recording, in which a line `client` or `server` precedes the hexadecimal bytes that this side sent.
     init(_ name: String) throws {
         let path = URL(filePath: #filePath).deletingLastPathComponent()
             .appending(path: "Recorded/calls/\(name).txt")
@@ -147,16 +147,18 @@ private struct Recording: Sendable {
 /// The content of one direction of an HTTP/2 connection.
 private struct FrameLog {
     struct Stream: Equatable {
-        /// Sorted, without values that differ each time.
+        /// The header blocks, each sorted, and without the values that change from run to run.
         var headers: [[String]] = []
         var data: [UInt8] = []
         var hasEnded = false
     }
 
     private(set) var streams: [UInt32: Stream] = [:]
-    /// Number of headers and bytes, which only grows.
+    /// Measures progress as the total number of data bytes, header blocks and stream ends so far.
     private(set) var size = 0
-    /// The headers that clients did not yet send at the time of the recording; the recorded server ignores them.
+    /// Headers to add to each write call, because today's client sends them but the recording lacks them.
+    ///
+    /// The recorded server ignores these headers.
     var addedToWrites: [String] = []
     private var rest: [UInt8] = []
     private var hasBegun = false

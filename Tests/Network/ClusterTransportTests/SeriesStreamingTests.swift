@@ -59,7 +59,8 @@ import Testing
                 }
             }
             await first.wait()
-            // Meanwhile, a reading client receives twice as many pieces as may be produced for the stalled one.
+            // Give the ingester time to run ahead of the stalled client: wait until a second client has read 120
+            // pieces, twice the bound that is checked below.
             let other = StreamingIngester { take in
                 for _ in 0..<120 { try await take(piece) }
             }
@@ -81,7 +82,7 @@ import Testing
         let first = Event()
         let ingester = StreamingIngester { take in
             defer { ended.signal() }
-            // Without an end: only cancellation ends it.
+            // Only cancellation ends this loop.
             while true { try await take(piece) }
         }
         try await Loopback.withPair(ingester) { client, _ in
@@ -252,7 +253,7 @@ import Testing
     }
 }
 
-/// Counts what several tasks do.
+/// A counter that several tasks can increment.
 private final class Tally: Sendable {
     private let state = Mutex(0)
 
@@ -261,7 +262,7 @@ private final class Tally: Sendable {
     func increment() { state.withLock { $0 += 1 } }
 }
 
-/// An ingester with one answer to everybody.
+/// An ingester that answers every streamed read by calling `stream`.
 private struct StreamingIngester: IngesterClient {
     typealias Take = @Sendable (PackedSeries) async throws -> Void
 

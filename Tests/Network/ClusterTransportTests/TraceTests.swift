@@ -71,7 +71,7 @@ import Tracing
         }
     }
 
-    /// Such a server, like one of an earlier version, ends the stream at a message of a trace.
+    /// A trace message would make a server end the write stream if it has no tracing or is of an earlier version.
     @Test func `a server that does not ask for traces gets none among its writes`() async throws {
         let (client, server) = try await Self.spans(serverIsTracing: false)
         #expect(client.map(\.error) == [nil, nil, nil] && server.isEmpty)

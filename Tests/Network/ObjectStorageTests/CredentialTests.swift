@@ -8,7 +8,7 @@ import Testing
 
 @Suite(.timeLimit(.minutes(2))) final class CredentialTests: Sendable {
     private let bucket: ScriptedServer
-    /// STS, or the agent of a container.
+    /// The server that issues credentials, in the role of STS or of a container's credentials agent.
     private let issuer: ScriptedServer
     private let folder = URL.temporaryDirectory.appending(path: "engram-keys-\(UUID())").path
 
@@ -81,13 +81,13 @@ import Testing
         )
     }
 
-    /// The access key of a request.
+    /// Sends a request, and returns the ID of the access key that signed it.
     private func key(of client: TestClient) async throws -> String? {
         try await client.read()
         return bucket.requests.last?.keyID
     }
 
-    /// Sends requests until one is signed with the key; the time limit of the test ends it.
+    /// Sends requests until one is signed with the key `id`, or until the test reaches its time limit.
     private func waitFor(_ id: String, _ client: TestClient) async throws {
         while try await key(of: client) != id {}
     }
@@ -221,7 +221,7 @@ import Testing
 
     @Test func `a web identity is exchanged once for all requests, and renewed early`() async throws
     {
-        // The key of the configuration comes before the variable.
+        // The setting `stsEndpoint` takes precedence over the environment variable.
         let environment = try webIdentity().merging(["AWS_ENDPOINT_URL_STS": bucket.url]) { $1 }
         let client = try client(environment) { $0.stsEndpoint = ServiceURL(issuer.url) }
         issuer.reply(.answer(503), role("one", for: client))

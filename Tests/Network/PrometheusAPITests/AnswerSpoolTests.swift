@@ -90,7 +90,8 @@ import Testing
                 try await connection.send(Self.get(500_000))
                 let start = try await connection.receive(until: "\r\n\r\n")
                 let size = try #require(ReceivedAnswer(text: start).length)
-                // Meanwhile the server could write everything into its own memory.
+                // These requests give the server enough time to copy the whole answer into memory. It must keep the
+                // answer in the file instead.
                 try await server.connect { other in
                     for _ in 0..<100 {
                         try await other.send(Self.get(1))

@@ -157,7 +157,7 @@ import Testing
             ),
             .get("\(api)/metadata", [("limit", "40000")], .map(.list(.object([:])))),
             .get("\(api)/rules", [], .object(["groups": .elements(0, .text)])),
-            // This one sends milliseconds.
+            // In this request, the client sends the times in milliseconds.
             .get(
                 "\(api)/query_exemplars",
                 [("query", "test"), ("start", "1699996400000"), ("end", "1700000000000")],

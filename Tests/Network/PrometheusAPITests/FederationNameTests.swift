@@ -7,7 +7,7 @@ import Testing
 
 @testable import PrometheusAPI
 
-/// No series makes a client refuse the whole answer of `/federate`.
+/// Checks that no single series can make a client refuse the whole response of `/federate`.
 @Suite struct FederationNameTests {
     private static let anyName = "text/plain;version=1.0.0;escaping=allow-utf-8"
     private static let protobuf =
@@ -25,7 +25,7 @@ import Testing
         return histogram
     }
 
-    /// - Parameter series: Each with a histogram, or nil for the float 1.
+    /// - Parameter series: The labels and the histogram of each series; nil stands for a float sample with the value 1.
     private func federate(
         _ series: [(Labels, Histogram?)],
         accept: String = "text/plain",

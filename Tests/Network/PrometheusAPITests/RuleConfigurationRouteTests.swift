@@ -54,7 +54,7 @@ import Testing
         to path: String = base + "/ns",
         tenant: String = "red"
     ) async throws -> Client.Answer {
-        // The tools send no type.
+        // `cortextool` and `mimirtool` send no `Content-Type`.
         try await client.send(.post, path, tenant: tenant, body: ByteBuffer(string: group))
     }
 
@@ -202,7 +202,7 @@ import Testing
         }
     }
 
-    /// Thirty lists, each with the one before twice.
+    /// YAML with thirty lists, each of which contains two aliases of the previous list.
     private static let multiplyingAliases: String = {
         var yaml = "name: &a0 [x]\n"
         for level in 1...30 { yaml += "l\(level): &a\(level) [*a\(level - 1), *a\(level - 1)]\n" }

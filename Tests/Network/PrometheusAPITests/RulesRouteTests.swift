@@ -30,7 +30,7 @@ import Testing
             expr: up[5m]
         """
 
-    /// Runs the body with a client of routes for two evaluated groups.
+    /// Evaluates two rule groups, and runs the body with a client of the routes that show them.
     private func serve(_ body: @Sendable @escaping (Client) async throws -> Void) async throws {
         let tenant = MemoryTenant()
         let evaluator = GroupEvaluator(

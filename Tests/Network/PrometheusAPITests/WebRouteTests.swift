@@ -94,7 +94,7 @@ import Testing
 
     @Test func `what a browser loads is small`() throws {
         let files = try WebFiles.embedded.get().files.filter { path, _ in
-            // The runbook is loaded only for an alert that names it.
+            // Markdown files are not counted, because the runbook is loaded only for an alert that names it.
             !path.hasSuffix(".js") && !path.hasSuffix(".md")
                 || ["main.js", "data/worker.js"].contains(path)
         }.values

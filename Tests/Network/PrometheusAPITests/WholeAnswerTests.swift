@@ -60,7 +60,7 @@ import Testing
                     "POST /api/v1/query HTTP/1.1\r\nHost: x\r\nConnection: close\r\n"
                         + "Content-Length: \(size)\r\n\r\n"
                 )
-                // The server may close the connection before all of it is sent.
+                // Errors are ignored, because the server may close the connection while the body is being sent.
                 for _ in 0..<8 {
                     try? await connection.send(String(repeating: "x", count: 1 << 20))
                 }

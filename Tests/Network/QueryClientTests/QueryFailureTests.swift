@@ -8,14 +8,14 @@ import Testing
 /// Queries that a server, or something in its place, does not answer.
 @Suite(.timeLimit(.minutes(1))) struct QueryFailureTests {
     @Test func `a refused connection is reported at once, in plain words`() async throws {
-        // No server listens on the port of one that has just ended.
+        // Start and stop a server to get a port on which nothing listens.
         var free = 0
         try await ScriptedPeer().run([]) { free = $0 }
         let query = Query("1", server: try #require(ServerURL("http://127.0.0.1:\(free)")))
         await #expect(
             throws: QueryFailure("cannot connect to 127.0.0.1:\(free): connection refused")
         ) { try await query.run() }
-        // Otherwise the client would report the same error, but only after its timeout.
+        // With connection retries, the client would report the same error, but only after its timeout.
         let pool = HTTPClient.Configuration.single(environment: [:]).connectionPool
         #expect(!pool.retryConnectionEstablishment)
     }

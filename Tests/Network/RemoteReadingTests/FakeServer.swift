@@ -7,21 +7,21 @@ import RemoteWrite
 
 @testable import RemoteReading
 
-/// A server with remote read whose habits a test chooses.
+/// A remote-read server whose behaviour a test can configure.
 final class FakeServer: ReadTransport {
     let origin = "http://old:9090"
     var series: [Labels: SampleColumns]
     var prefix = ""
-    /// Without it, the server answers with samples, as Cortex does.
+    /// Whether the server can stream chunks; if not, it answers with samples, as Cortex does.
     var streams = true
     var hasMarkedEnd = true
-    /// Answers by what follows `/api/v1/`.
+    /// Fixed response bodies, keyed by the part of the path after `/api/v1/`.
     var pages: [String: String] = [:]
     var maximumSeries = Int.max
     var maximumLength = Int64.max
     /// Whether a limit on series is hit in the middle of a stream, as in Mimir.
     var failsLate = false
-    /// Changes the answer to the read with this number, from 0; the probe is not counted.
+    /// Can change the answer to each read, given the read's index; the initial probe request is not counted.
     var damage: (Int, inout Answer) -> Void = { _, _ in }
     private(set) var readCount = 0
     private(set) var pauses: [Duration] = []
@@ -104,7 +104,8 @@ final class FakeServer: ReadTransport {
         }
         let times = ["start", "end"].map { Int64((Double(parameters[$0] ?? "") ?? 0) * 1000) }
         guard times[1] - times[0] <= maximumLength else { return tooLong }
-        // Cortex then asks only its ingesters, which have the last hours.
+        // Without a start time, Cortex asks only its ingesters, which have the last hours. To imitate that, start at
+        // the newest sample.
         let start = times[0] > 0 ? times[0] : series.values.compactMap(\.timestamps.last).max() ?? 0
         let matchers = try parameters["match%5b%5d"].map { try Parser.parseSelector($0).matchers }
         let found = selected(
@@ -146,7 +147,7 @@ final class FakeServer: ReadTransport {
             return Answer(type: "application/x-protobuf", body: SnappyBlock.compress(message))
         }
         let frames = found.prefix(maximumSeries).flatMap { labels, samples in
-            // One frame for each chunk, which two replicas have.
+            // Each frame has the same chunk twice, as if two replicas had returned it.
             PrometheusChunk.chunks(of: samples, keepingStarts: true).flatMap {
                 let chunk = RemoteReadMessages.Chunk(
                     minTime: $0.minTime,

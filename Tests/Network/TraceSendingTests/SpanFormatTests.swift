@@ -25,7 +25,7 @@ import Testing
 
     private static let resource = [NamedText("service.name", "engram"), NamedText("zone", "a")]
 
-    /// OpenTelemetry's own messages for Python write these bytes for the same span.
+    /// The expected bytes are what OpenTelemetry's Python protobuf classes write for the same span.
     @Test func `a request of OTLP has the bytes that OpenTelemetry writes`() {
         let bytes = OTLPMessages.request([Self.span], of: Self.resource)
         let digits = bytes.map { String(format: "%02x", $0) }.joined()

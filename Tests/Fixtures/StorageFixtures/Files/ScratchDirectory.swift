@@ -28,7 +28,7 @@ final class ScratchDirectory: Sendable {
         }
     }
 
-    /// What would be on the disk after a power failure now: the same files without a lock.
+    /// Copies the segment files, but not the lock, to simulate what a power failure would leave on the disk now.
     func snapshot() throws -> ScratchDirectory {
         let copy = try ScratchDirectory()
         for name in try segments {
@@ -40,9 +40,9 @@ final class ScratchDirectory: Sendable {
         return copy
     }
 
-    /// The cuts that a replay finds.
+    /// Replays the log, and returns the ID and the segment of each `cutFinished` record.
     ///
-    /// The tests write cuts with consecutive numbers as records.
+    /// The tests use `cutFinished` records with consecutive IDs as their test data.
     func replay() throws -> (ids: [UInt64], segments: [UInt64], report: ReplayReport) {
         var ids: [UInt64] = []
         var segments: [UInt64] = []

@@ -48,7 +48,7 @@ struct TestDatabase {
         await store.close()
     }
 
-    /// The result as the store's role sees it.
+    /// Runs SQL with the same database role as the store, and returns the output.
     @discardableResult
     func query(_ sql: String) throws -> String { try postgres.query(sql, url: url) }
 }

@@ -5,7 +5,7 @@ import Testing
 
 @Suite struct PrometheusBlockReaderTests {
     private struct Content {
-        /// Like `{a="1"} 10=1.0`.
+        /// The samples as text, such as `{a="1"} 10=1.0`.
         var samples: [String] = []
         var damage: [PrometheusBlockReader.Damage] = []
         var pieceCount = 0
@@ -127,7 +127,7 @@ import Testing
     }
 
     @Test func `a long series comes in pieces`() throws {
-        // The same value each millisecond takes two bits a sample.
+        // Each chunk repeats one value every millisecond for a minute, which takes two bits per sample.
         let chunks = (0..<5).map { (number: Int64) in
             var chunk = MadeUpBlock.Chunk(at: number * 60_000, 1)
             chunk.bytes.replaceSubrange(0..<2, with: [0xEA, 0x60])

@@ -36,7 +36,7 @@ import Testing
 
     @Test(arguments: 0..<12)
     func `records are put together wherever a page ends`(room: Int) {
-        // The first record leaves so many bytes of its page.
+        // The first record ends `room` bytes before the end of its page.
         let values = [
             String(Self.long.prefix(MadeUpLog.pageSize - 22 - room)), "b", Self.long, "c",
         ]

@@ -4,7 +4,7 @@ import PrometheusBlocks
 import TestSupport
 import Testing
 
-/// The encoders of `ChunkCoding` against the decoders, which agree with the files of Prometheus.
+/// Checks the encoders of `ChunkCoding` against decoders that are known to read Prometheus' files correctly.
 @Suite struct ChunkRoundTripTests {
     private static func samples(_ random: inout SeededGenerator) -> SampleColumns {
         func pick<Value>(_ values: [Value]) -> Value {

@@ -113,7 +113,7 @@ import Testing
             values: [0.5, .infinity],
             histograms: HistogramColumns(timestamps: [5], values: [histogram])
         )
-        // The message with a series has the same form in both directions.
+        // Remote read and remote write encode a series in the same way, so the remote write reader can decode it.
         var decoded = DecodedSeries()
         try SnappyBlock.compress(RemoteReadMessages.series(labels, samples)).withUnsafeBytes {
             try RemoteWriteReader(.one).read($0, limits: WriteRequestLimits(), into: &decoded)

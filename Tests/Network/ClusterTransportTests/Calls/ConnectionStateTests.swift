@@ -18,7 +18,7 @@ import Testing
             // After a failed attempt, a call waits only if it has asked to.
             ([.failed], "fail", "wait"), ([.connected, .lost, .failed, .failed], "fail", "wait"),
             ([.failed, .connected], "use", "use"),
-            // Nothing follows the end.
+            // After a stop, no event changes the state.
             ([.stop], "stopped", "stopped"), ([.connected, .stop, .lost], "stopped", "stopped"),
             ([.stop, .failed], "stopped", "stopped"), ([.stop, .connected], "stopped", "stopped"),
         ] as [([Event], String, String)]

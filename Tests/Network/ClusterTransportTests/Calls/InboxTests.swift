@@ -8,7 +8,7 @@ import Testing
         .message(Payload([UInt8](repeating: 0, count: size)))
     }
 
-    /// What the inbox returns to readers who ask one after the other: sizes of messages, or the end.
+    /// Calls `next` on the inbox `count` times and describes each result, such as the size of a message or "end".
     private static func taken(_ count: Int, from inbox: inout Inbox<Int>) -> [String] {
         (0..<count).map { _ in
             let (result, wasFull) = inbox.next(7)

@@ -210,7 +210,9 @@ import Testing
         #expect(window.link == .down(cause: "closed", wasOpen: true))
     }
 
-    /// The second number is never admitted, so a search that always started there would exceed the time limit.
+    /// The second sequence number is taken but never admitted.
+    ///
+    /// If every search for the oldest write started at that number, the test would exceed its time limit.
     @Test(.timeLimit(.minutes(2)))
     func `the next deadline is that of the oldest write, whatever was refused before`() {
         var random = SeededGenerator(seed: 1)

@@ -6,9 +6,9 @@ import Testing
 @testable import ClusterTransport
 @testable import NetworkFixtures
 
-/// Every decoder meets truncated, changed and random bytes: it gives an error or a valid value.
+/// Every decoder must return an error or a valid value for truncated, changed and random bytes.
 @Suite struct DamagedMessageTests {
-    /// An encoded message, and a decoder that returns the bytes its value takes in memory, or nil where it refuses.
+    /// An encoded message and its decoder, which returns the decoded value's size in memory, or nil on an error.
     struct Case: Sendable, CustomTestStringConvertible {
         var testDescription: String
         var bytes: [UInt8]
@@ -103,7 +103,7 @@ import Testing
                 guard let message = try? ListMessage<CountedSeries>(decoding: $0) else {
                     return nil
                 }
-                // Whatever was accepted can be walked.
+                // Reading the keys of an accepted message must not trap.
                 for columns in message.items.map(\.columns) {
                     for series in 0..<columns.seriesCount { _ = columns.key(of: series) }
                 }

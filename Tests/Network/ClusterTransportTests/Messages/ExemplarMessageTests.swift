@@ -11,7 +11,7 @@ import Testing
         Exemplar(labels: ["trace_id": id], timestamp: time, value: Double(time))
     }
 
-    /// A row of a sample and exemplars, one of exemplars alone, one of a sample; and metadata.
+    /// A batch with metadata and three rows: a sample with exemplars, only an exemplar, and only a sample.
     private static func batch() throws -> WriteBatch {
         var batch = WriteBatch(tenant: try TenantID("t1"))
         batch.fingerprints = [

@@ -5,7 +5,9 @@ import Testing
 @testable import ClusterTransport
 
 @Suite struct HistogramMessageTests {
-    /// Two rows: floats with starts and histograms, and histograms only.
+    /// A batch with one row of floats and a histogram, and one row of histograms only.
+    ///
+    /// - Parameter starts: Whether the samples have start timestamps.
     private static func batch(starts: Bool) throws -> WriteBatch {
         var batch = WriteBatch(tenant: try TenantID("t1"))
         batch.fingerprints = [Fingerprint(high: 1, low: 2), Fingerprint(high: 3, low: 4)]

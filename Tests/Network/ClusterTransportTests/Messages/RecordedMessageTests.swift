@@ -56,7 +56,7 @@ import Testing
         }
     }
 
-    /// A truncated message must not pass for a shorter one with something added.
+    /// A message of the next version may have additional fields, but it must be refused if known fields are cut off.
     @Test(arguments: RecordedMessage.all)
     func `what this version knows must be whole in a message of the next one`(
         message: RecordedMessage

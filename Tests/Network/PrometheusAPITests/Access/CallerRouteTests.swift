@@ -9,7 +9,7 @@ import Testing
 @testable import NetworkFixtures
 @testable import PrometheusAPI
 
-/// What belongs to a caller with several tenants, or with rules that read other tenants.
+/// Access for a caller with several tenants, and for the queries of rules that read other tenants.
 @Suite(.timeLimit(.minutes(2))) struct CallerRouteTests {
     private static func tokens(_ tenants: [String]) throws -> Authentication {
         let own = try tenants.map { try TenantID($0) }

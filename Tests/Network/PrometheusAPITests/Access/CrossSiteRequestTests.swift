@@ -27,7 +27,7 @@ import Testing
             ([(.origin, "http://engram.example")], true),
             ([(.origin, "https://evil.example")], true),
             ([(.origin, "null")], true),
-            // A proxy may change the host, which the browser does not see.
+            // A proxy may change `Host` so that it differs from `Origin`. `Sec-Fetch-Site` is still right.
             ([(site, "same-origin"), (.origin, "https://metrics.example")], false),
         ] as [([(HTTPField.Name?, String)], Bool)]
     )
@@ -98,9 +98,9 @@ import Testing
         arguments: [
             ([], "127.0.0.1:9009", true), ([], "[::1]:9009", true), ([], "LocalHost:9009", true),
             ([], "app.localhost:9009", true), ([], "10.1.2.3:9009", true),
-            // A container or a machine in the same network, and this machine.
+            // A name without a dot, like that of a container in the same network, and the name of this machine.
             ([], "engram:9009", true), ([], "Box.example.org:9009", true),
-            // A proxy that passes on its own host.
+            // A proxy passes on its own host name and port, and that port differs from the server's.
             ([], "metrics.example", true), ([], "metrics.example:8080", true),
             ([], "evil.example:9009", false), ([], "evil.example.:9009", false),
             (["metrics.example"], "metrics.example:9009", true),

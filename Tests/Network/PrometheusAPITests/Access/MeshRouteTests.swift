@@ -45,7 +45,7 @@ import Testing
             ] as [(String?, Int)] {
                 #expect(try await Self.get(client, [field], tenant: tenant) == status)
             }
-            // Envoy and others may send the elements in several headers.
+            // Envoy and other proxies may split the list of client certificates over several headers.
             let first = try HTTPField.certificate("URI=spiffe://c/ns/other/sa/b")
             #expect(try await Self.get(client, [first, field]) == 200)
             #expect(try await Self.get(client, [field, first]) == 403)

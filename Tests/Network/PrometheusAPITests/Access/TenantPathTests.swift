@@ -6,7 +6,7 @@ import Testing
 @testable import NetworkFixtures
 @testable import PrometheusAPI
 
-/// Clients that cannot send a header name the tenant in the path.
+/// A tenant name in the URL path, for clients that cannot send a header.
 @Suite struct TenantPathTests {
     private static let series: [(Labels, [(Int64, Double)])] = [
         (["__name__": "up"], [(TestNode.now, 1)])

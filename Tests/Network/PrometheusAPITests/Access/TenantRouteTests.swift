@@ -29,7 +29,7 @@ import Testing
                 }
                 let other = try await client.get("/api/v1/query?query=up", tenant: "c")
                 #expect(other.body.contains(#""result":[]"#))
-                // The second turn reads from blocks.
+                // Flush after the first iteration, so that the second one reads from blocks.
                 if turn == 0 {
                     #expect(try await client.post("/ingester/flush").status == 204)
                     #expect(node.store.blockCount == 2)
@@ -169,7 +169,7 @@ import Testing
     }
 }
 
-/// A log handler that passes the tenants of warnings on.
+/// A log handler that calls `note` with the tenant of each warning.
 private struct NotedLog: LogHandler {
     let note: @Sendable (String) -> Void
     var metadata: Logger.Metadata = [:]

@@ -92,7 +92,7 @@ import Testing
     }
 
     @Test func `a wrong token is looked up again after the pause`() async throws {
-        // The second look finds the token, as if it had become known during the pause.
+        // The second lookup finds the token, as if it had become known during the pause.
         final class Late: AccessTokenDirectory {
             let caller: Caller
             let looks = Atomic(0)

@@ -8,7 +8,7 @@ import Testing
 
 @testable import PrometheusAPI
 
-/// The embedded store in a file that a test has for itself.
+/// Provides an embedded store in a temporary file for a single test.
 enum TemporaryStore {
     static func with(_ body: (EmbeddedStore) async throws -> Void) async throws {
         let folder = FileManager.default.temporaryDirectory

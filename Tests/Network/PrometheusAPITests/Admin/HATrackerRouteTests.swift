@@ -164,7 +164,7 @@ import Testing
     }
 }
 
-/// Elections in memory, with a store that can be away.
+/// An in-memory store of elections that can simulate an outage.
 final class MemoryElectionStore: HATrackerStore {
     let isAway = Mutex(false)
     private let rows = Mutex<[HAElectionRow]>([])

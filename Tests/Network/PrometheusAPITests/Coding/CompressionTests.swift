@@ -29,7 +29,7 @@ import Testing
     @Test(arguments: [ContentCoding.gzip, .zstd], [0, 1, 1023, 70_000, 3_000_000])
     func `compressed bytes read back`(coding: ContentCoding, size: Int) throws {
         var generator = SeededGenerator(seed: UInt64(size))
-        // One half can be compressed.
+        // The first half is random, and the second half is compressible.
         let bytes =
             generator.bytes(count: size - size / 2) + [UInt8](repeating: 97, count: size / 2)
         let compressed = try coding.compress(ByteBuffer(bytes: bytes))

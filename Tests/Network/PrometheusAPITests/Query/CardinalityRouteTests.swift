@@ -267,7 +267,7 @@ import Testing
     @Test func `days have the counts of the catalog, and whether they are exact`() async throws {
         let node = TestNode()
         try await node.serve { client in
-            // Noon two days ago, in two windows, which become one block each.
+            // The samples are at noon two days ago and two hours later. Each of these two windows becomes one block.
             let noon = Self.now / (24 * Self.hour) * 24 * Self.hour - 36 * Self.hour
             for (offset, jobs) in [(0, ["a", "b"]), (2, ["b", "c", "d"])] as [(Int64, [String])] {
                 let samples = jobs.map { job -> (Labels, [(Int64, Double)]) in

@@ -33,7 +33,8 @@ import Testing
                         #expect(answer.status == 200, "\(query): \(answer.body)")
                         return answer.body
                     }
-                    // A selector that appears twice is read as a whole.
+                    // With the selector on both sides of `or`, the query reads all samples instead of letting the
+                    // ingester count.
                     let expected = try await ask("\(selector) or \(selector)")
                     #expect(try await ask(selector) == expected, "\(clause) \(selector) at \(time)")
                 }
@@ -69,7 +70,7 @@ import Testing
         }
     }
 
-    /// A few samples of some series, in the last minutes and the next one; some of them are markers.
+    /// Returns series with a few samples each, some of them staleness markers, up to a minute after the current time.
     private static func series(
         _ round: Int64,
         _ random: inout SeededGenerator

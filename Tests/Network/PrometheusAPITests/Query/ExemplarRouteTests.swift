@@ -47,7 +47,7 @@ import Testing
         }
     }
 
-    /// Two series of one metric with exemplars, and one that is too long.
+    /// Two series of one metric, each with two exemplars.
     private static var request: WireWriter {
         var writer = WireWriter()
         for (pod, offset) in [("b", Int64(0)), ("a", 500)] {
@@ -203,7 +203,7 @@ import Testing
 }
 
 extension Client {
-    /// A remote-write request by hand.
+    /// Sends a remote-write request that the test has encoded by hand.
     fileprivate func push(_ writer: WireWriter, tenant: String? = nil) async throws -> Answer {
         try await send(
             .post,

@@ -7,7 +7,7 @@ import Testing
 
 @testable import PrometheusAPI
 
-/// Every kind of read answers for the most extreme bucket indexes that a write accepts.
+/// Checks that every kind of read works for the most extreme bucket indexes that a write accepts.
 @Suite struct ExtremeHistogramTests {
     private static let queries = [
         "h[1m]", "rate(h[1m])", "irate(h[1m])", "resets(h[1m])", "changes(h[1m])",
@@ -59,7 +59,7 @@ import Testing
         }
     }
 
-    /// Two samples of the series `h`; the second has a lower schema if there is one.
+    /// Two samples of the series `h`; the second has the next lower schema, unless `schema` is already the lowest.
     private static func write(_ indexes: [Int32], _ schema: Int64) -> ByteBuffer {
         let buckets = Histogram.Buckets(indexes: indexes, counts: indexes.map { _ in 1 })
         var message = MessageWriter()

@@ -6,7 +6,7 @@ import Testing
 
 @testable import PrometheusAPI
 
-/// What clients of Prometheus ask before and beside their queries.
+/// The status requests that Prometheus clients send in addition to their queries.
 @Suite struct StatusRouteTests {
     @Test(arguments: [
         ("rules", #"{"groups":[]}"#), ("alerts", #"{"alerts":[]}"#),
@@ -47,7 +47,7 @@ import Testing
             let start = TestNode.now - 8 * interval
             let series: [(Labels, [(Int64, Double)])] = [
                 (["__name__": metric, "job": "a"], Self.times(every: interval, from: start)),
-                // It missed some scrapes.
+                // This target has missed three of every four scrapes.
                 (["__name__": metric, "job": "b"], Self.times(every: 4 * interval, from: start)),
             ]
             #expect(try await client.push(series).status == 204)
@@ -101,7 +101,7 @@ import Testing
         }
     }
 
-    /// Grafana takes a server with features for a Mimir, and then offers to edit rules.
+    /// If the build information has the key `features`, Grafana assumes a Mimir server and offers to edit rules.
     @Test func `without rules that can be edited, Grafana sees a Prometheus`() async throws {
         try await TestNode().serve { client async throws in
             let answer = try await client.get("/api/v1/status/buildinfo")

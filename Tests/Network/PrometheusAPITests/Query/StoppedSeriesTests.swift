@@ -5,7 +5,7 @@ import Testing
 
 @testable import PrometheusAPI
 
-/// Stopping remote read and export within one series.
+/// Remote read and export can be stopped in the middle of a series.
 @Suite struct StoppedSeriesTests {
     private struct Stopped: Error {}
 

@@ -294,7 +294,7 @@ import Testing
                 #expect(try await connection.receive(until: "no more") == "")
             }
             try await server.connect { silent in
-                // The server accepts connections in order.
+                // The server accepts connections in order, so an answer on `other` shows that it has accepted `silent`.
                 try await server.connect { other in
                     try await other.send(Self.get("query?query=1"))
                     _ = try await other.receive(until: "}}")

@@ -113,7 +113,7 @@ import Testing
                 #expect(await server.nextEvent() == .cancelled)
                 try await server.connect { third in
                     try await third.send(Self.slow)
-                    // The first query still runs; otherwise its end would come first.
+                    // The first query still runs; otherwise the next event would be its cancellation.
                     #expect(await server.nextEvent() == .asked)
                 }
                 #expect(await server.nextEvent() == .cancelled)

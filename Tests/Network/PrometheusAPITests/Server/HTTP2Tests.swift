@@ -11,10 +11,10 @@ import Testing
 
 /// HTTP/2 without TLS, as the sidecars of a service mesh speak it.
 @Suite(.timeLimit(.minutes(3))) struct HTTP2Tests {
-    /// With settings that let the server send 0x7F7F7F bytes of a response on each stream.
+    /// The client's connection preface, with settings that let the server send 0x7F7F7F bytes on each stream.
     private static let preface =
         "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n" + frame(4, "\0\u{4}\0\u{7F}\u{7F}\u{7F}", stream: 0)
-    /// The head of the frame GOAWAY, and of RST_STREAM for the first stream.
+    /// The header of a GOAWAY frame, and the header of a RST_STREAM frame for stream 1.
     private static let (goAway, reset) = ("\0\0\u{8}\u{7}\0\0\0\0\0", "\0\0\u{4}\u{3}\0\0\0\0\u{1}")
 
     /// A frame of less than 128 bytes, all of which are ASCII.
@@ -100,7 +100,7 @@ import Testing
         try await LoopbackServer.run(isStopping: true) { server in
             try await server.connect { connection in
                 try await connection.send(Self.preface + Self.get("7"))
-                // The ping of the server gets no answer.
+                // The server must close the connection although this client does not answer its ping.
                 let received = try await connection.receive(until: "no more")
                 #expect(received.contains(Self.goAway) && received.contains(#","7"]"#))
             }
@@ -151,7 +151,7 @@ import Testing
         #expect(settings.getInteger(at: settings.readerIndex + 3, as: UInt8.self) == 4)
         channel.pipeline.fireUserInboundEventTriggered(ChannelEvent.inputClosed)
         #expect(!channel.isActive)
-        // The event loop removes the handlers, which refer to the channel.
+        // Run the event loop so that it removes the handlers, which hold references to the channel.
         channel.embeddedEventLoop.run()
     }
 

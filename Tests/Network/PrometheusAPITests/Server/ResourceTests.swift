@@ -9,11 +9,13 @@ import Testing
 @testable import PrometheusAPI
 @testable import Scheduling
 
-/// What every route gets without asking for it.
+/// The resource accounting that the server applies to every route automatically.
 @Suite struct ResourceTests {
     private let ledger = MemoryLedger()
 
-    /// Serves a route that knows nothing of memory: it answers with as many bytes as its form has, or as `size` says.
+    /// Serves a route that does no memory accounting of its own.
+    ///
+    /// The response has as many bytes as the parameter `size` says, or else as many as the request's body.
     private func serve(_ body: @Sendable @escaping (Client) async throws -> Void) async throws {
         let route = Route([.post], ["/r"], for: .tenant, "Answers.", answers: [:]) {
             request,

@@ -11,7 +11,7 @@ import Testing
 @testable import NetworkFixtures
 @testable import Traffic
 
-/// The failures of two pods are absent for a while, and return in the last hour; their successes are always scraped.
+/// The failure series of two pods vanish and return in the last hour, while their success series have no gaps.
 @Suite struct AbsentSeriesTests {
     enum Cause: CaseIterable { case restart, expiry, dropped }
 
@@ -66,7 +66,8 @@ import Testing
             [Recording.ofMesh[0], objective.indicator.recording],
             alsoIn: recorded
         )
-        // This expiry leaves the same samples as a dropped series with fewer new failures.
+        // If an expired counter returns with at least its old value, the reset is invisible. The samples are the same
+        // as those of a dropped series with `new - old` new failures.
         let isHidden = cause == .expiry && new >= old
         let expected = 2 * (isHidden ? new - old : new)
         for target in [node, recorded] {
@@ -170,7 +171,10 @@ import Testing
         #expect(budget["bad"]?.number == 0)
     }
 
-    /// What a deletion has removed before failures appear; only in the first three cases are the failures old.
+    /// What a deletion has removed before the failure series appears.
+    ///
+    /// In the first three cases, the failures had already been counted in the deleted samples. In the others, they are
+    /// new.
     enum Deleted: CaseIterable {
         case series, pod, seriesAfterRestart, seriesBeforeRestart, otherSeries, earlierPods
     }
@@ -336,7 +340,10 @@ import Testing
         #expect(try await !node.record([recording], alsoIn: recorded))
     }
 
-    /// The imported day is before the recording, or it is recorded with more samples than remain with the import.
+    /// Samples are imported for a past day, after that day's samples of the pod `short` have expired.
+    ///
+    /// With a reach of 10 days, that day lies before the recorded time. With 400 days, the day was recorded before the
+    /// expiry, from more samples than exist after the import.
     @Test(arguments: [(20, 10), (40, 10), (20, 400)] as [(Int64, Int64)], ["503", "500"])
     func `an import before the cutoff of other series brings a warning where its series returns`(
         past: (days: Int64, reach: Int64),
@@ -405,7 +412,9 @@ import Testing
         #expect(try await node.events(of: objective) == [isOld ? 62 : 68, 0])
     }
 
-    /// A histogram appears with 8 observations; with `days`, it had 6 of them that long ago.
+    /// Returns a node on which a histogram appears with 8 observations.
+    ///
+    /// If `days` is set, the histogram already existed with 6 observations until that many days ago.
     private func durations(absentFor days: Int64?, hasCount: Bool) async throws -> MeshNode {
         let (node, length) = (MeshNode(), (days ?? 2) + 2)
         for (suffix, le) in [("bucket", "10"), ("bucket", "+Inf")]

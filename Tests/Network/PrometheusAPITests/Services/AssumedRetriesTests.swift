@@ -10,9 +10,9 @@ import Testing
 @Suite struct AssumedRetriesTests {
     private typealias Input = ServiceReportTests
 
-    /// What happens to a second target, while Istio's series are the same in all cases.
+    /// What happens to a second scrape target; only its `up` series differs between the cases.
     enum Cause: CaseIterable {
-        /// A pod of the caller keeps running, but its scrapes fail. The destination's failures are its requests.
+        /// A pod of the caller is running but cannot be scraped, and it sent the requests that failed.
         case failedScrapes
         /// A pod of the caller is removed after one failed scrape.
         case removal
@@ -177,7 +177,7 @@ import Testing
         #expect(try await doubts(of: measure, outage: -900...(-600)) == [])
     }
 
-    /// The outage has three failed scrapes, and only one of its two intervals overlaps the ignored failures.
+    /// The outage has three failed scrapes, and only its first or its second half overlaps the ignored failures.
     @Test(arguments: [30, 60, 150, 300], [false, true])
     func `an outage is found at any scrape interval`(interval: Int, isLate: Bool) async throws {
         let step = Double(interval)

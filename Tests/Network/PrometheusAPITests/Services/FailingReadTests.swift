@@ -13,7 +13,7 @@ import Testing
         let base: any TrafficStorage
         let readsBeforeFailure: Atomic<Int>
 
-        /// All reads of earlier times fail, too.
+        /// Every read that begins before this time fails, too.
         let earliest: Int64
 
         init(_ base: any TrafficStorage, failing read: Int = .max, before earliest: Int64 = .min) {
@@ -88,7 +88,7 @@ import Testing
         }
     }
 
-    /// - Parameter fields: Those of an objective; nil counts as the report of services does.
+    /// - Parameter fields: The YAML fields of an objective; nil to count traffic as the service report does.
     @Test(arguments: [
         nil, "workload: shop/cart",
         #"total: istio_requests_total, bad: 'istio_requests_total{response_code="503"}'"#,

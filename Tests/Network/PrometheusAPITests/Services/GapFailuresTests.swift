@@ -66,7 +66,8 @@ import Testing
             of: [Input.series { $0 > stop ? nil : 1e6 + $0 }]
                 + proxy(outage: stop...end, retries: -5000...(-4000), phase: phase)
         )
-        // The destination's first scrape after the caller's last one includes requests that the caller has reported.
+        // The destination's first scrape after `stop` also covers requests that the caller has already reported. So the
+        // failures in that scrape may be missing from the count.
         let lost = phase == 0 ? 0 : Double(30 - phase)
         for (index, report) in reports.enumerated() {
             #expect(
@@ -78,7 +79,7 @@ import Testing
         #expect(reports[2].failures == reports[1].failures)
     }
 
-    /// The caller reports the failures since its restart itself, when it is scraped again.
+    /// When the caller is scraped again, its own counter includes the failures since its restart.
     @Test(arguments: [5.0, 10, 14, 25], [0, 0.5, 1])
     func `failures count once if their caller restarts while it is not scraped`(
         minutes: Double,
@@ -113,7 +114,8 @@ import Testing
     /// A job runs for five minutes in each quarter of an hour, and one in ten of its requests is retried once.
     ///
     /// The job ends up to 10 s after its last scrape, and the destination reports those last requests in two scrapes.
-    /// The job ends in the middle of a cell, so these requests are too few to count as those of an unscraped caller.
+    /// Proxies are compared per time interval, and the job ends in the middle of an interval. So the last requests are
+    /// too few to be taken for those of a caller that is not scraped.
     @Test(arguments: Effort.seeds(0..<8 as Range<UInt64>))
     func `the retries just after the last scrape of a job do not count`(seed: UInt64) async throws {
         var random = SeededGenerator(seed: seed)
@@ -183,7 +185,7 @@ import Testing
         #expect(try await node.report().text(of: "warnings").contains("may lie outside the range"))
     }
 
-    /// The caller is scraped throughout, or misses four minutes of scrapes without a restart, or ends with its requests.
+    /// The caller is always scraped, misses four minutes of scrapes without a restart, or exits after its last request.
     @Test(arguments: [0...0, -2900...(-2660), -1500...1] as [ClosedRange<Double>])
     func `retries neither count nor have a warning if the caller reports all its requests`(
         unscraped: ClosedRange<Double>

@@ -7,7 +7,9 @@ import Testing
 @testable import NetworkFixtures
 @testable import Traffic
 
-/// Compares the counts with a proxy that has rare failures, and whose series get staleness markers when they vanish.
+/// Compares Engram's counts with the true counts of a simulated proxy.
+///
+/// The proxy has rare failures, and its series get staleness markers when they vanish.
 @Suite struct HiddenResetTests {
     enum Trouble: CaseIterable { case failedScrapes, restarts, expiry, all }
 
@@ -16,7 +18,7 @@ import Testing
             ServiceReportTests.series(["response_code": $0]) { _ in nil }
         }
         var up = SampleColumns()
-        /// The requests of each series that any scrape has included.
+        /// For each series, the true number of requests that were included in at least one scrape.
         var truth = [0.0, 0, 0]
 
         init(_ trouble: Trouble, isBusy: Bool, seed: UInt64) {

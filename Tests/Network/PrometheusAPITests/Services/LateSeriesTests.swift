@@ -78,7 +78,8 @@ import Traffic
             )
         )
         let budget = try await node.budget(of: objective, isLive: true)
-        // Without the wait, each counter counts as far as it has arrived; a total without any bucket is left out.
+        // If counting does not wait, each counter counts up to its own last sample. If the good series is a bucket, the
+        // total never counts beyond the bucket's last sample, whatever the delay.
         let waits = delay <= 300 || !input.le.isEmpty
         let all = 10 * (7200 - (waits || input.late == "all" ? delay : 0))
         let good = 9 * (7200 - (waits || input.late == "good" ? delay : 0))
@@ -118,7 +119,7 @@ import Traffic
         if Bool.random(using: &random) { _ = await node.node.ingester.flushAll() }
         let objective = try MeshNode.objective("total: all, \(kind): part, period: 12h")
         let budget = try await node.budget(of: objective, isLive: true)
-        // A late bad counter invents nothing, so the total does not wait for it.
+        // A late counter of bad events cannot make good events look bad, so the total does not wait for it.
         let waits = kind == "good" && delay <= (layout.value.isEmpty ? 300 : 60)
         let (all, part) = (10 * (7200 - (waits ? delay : 0)), 5 * (7200 - delay))
         #expect(budget["events"]?.number == all, "\(delay) s")
@@ -127,7 +128,7 @@ import Traffic
         #expect(isWarned == (!waits && delay > 60), "\(delay) s")
     }
 
-    /// The series of one handler expire while they are idle, the good one first.
+    /// Both series of one handler expire while they are idle, and the counter of good events expires first.
     @Test(arguments: ["", "a"], [false, true])
     func `an idle good counter expires without a warning`(
         extra: String,

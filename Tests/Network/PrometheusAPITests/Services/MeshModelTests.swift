@@ -6,9 +6,9 @@ import TestSupport
 import Testing
 import Traffic
 
-/// Compares the counting with the true counts of seeded meshes.
+/// Compares Engram's traffic counts with the true counts of randomly generated service meshes.
 @Suite struct MeshModelTests {
-    /// A gateway and an unknown caller, four workloads of which two are namesakes, and a database.
+    /// A mesh with a gateway, an unknown caller, a database, and four workloads, two of which have the same name.
     private struct Scenario {
         static let served = 2...5
         static let incident =
@@ -163,7 +163,7 @@ import Traffic
         }
     }
 
-    /// Each seed holds back other samples: the end, the beginning, a gap, or all that callers report.
+    /// The seed selects the late samples: the newest, the oldest, some in between, or all that the callers report.
     @Test(arguments: [3, 6, 9, 10, 11, 13, 14, 17] as [UInt64])
     func `recordings are corrected by samples that come late`(seed: UInt64) async throws {
         let (scenario, node, onlyRecordings) = (Scenario(seed: seed), MeshNode(), MeshNode())
@@ -186,7 +186,8 @@ import Traffic
             #expect(try await !node.record(alsoIn: onlyRecordings))
         }
         try await scenario.check(onlyRecordings, hours: 2, "recordings")
-        // The recordings have no label by which this token's selector could hide a pod.
+        // The recordings have no `pod` label, so they cannot be filtered for a token that must not see some pod. Such a
+        // token gets no rows.
         let restricted = try await onlyRecordings.report(visible: [
             try LabelMatcher(name: "pod", operation: .notEqual, value: "a")
         ])

@@ -12,7 +12,7 @@ import Traffic
 @testable import NetworkFixtures
 @testable import PrometheusAPI
 
-/// A node that takes series without HTTP, and answers for their traffic.
+/// A test node that accepts series without HTTP, and reports on the service traffic in them.
 struct MeshNode {
     static let minute: Int64 = 60_000
     static let hour = 60 * minute
@@ -113,7 +113,7 @@ struct MeshNode {
             .samples.values.first
     }
 
-    /// Runs a round of some recordings, as if all samples had just been stored, and writes here and to another node.
+    /// Runs a round of each recording as if all samples were new, and writes the results to this node and `other`.
     ///
     /// - Returns: Whether any hour was recorded.
     @discardableResult
@@ -147,7 +147,7 @@ struct MeshNode {
         return hasRecorded
     }
 
-    /// - Parameter isLive: Whether to read as a rule at ``end``, for which the newest samples may be in transit.
+    /// - Parameter isLive: Whether to read like a rule that runs at ``end``, when the newest samples may be in transit.
     func read<Value: Sendable>(
         visible: [LabelMatcher] = [],
         isLive: Bool = false,

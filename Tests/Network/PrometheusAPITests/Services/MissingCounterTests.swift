@@ -16,7 +16,7 @@ import Testing
         case nothing, marker, failedScrape, restart
     }
 
-    /// Both sides have two counters, of which one ends.
+    /// The total and the good or bad events have two counters each, and one of these four counters ends.
     @Test(arguments: Effort.seeds(0..<96 as Range<UInt64>))
     func `a busy counter ends with a warning, unless its target has restarted`(
         seed: UInt64
@@ -88,7 +88,7 @@ import Testing
         #expect(try await node.budget(of: objective).text(of: "warnings").contains("can be bad"))
     }
 
-    /// One series of the second pod ends at `end`; it is complete if that is 0.
+    /// One series of the second pod ends at `end`; if `end` is 0, no samples are missing.
     @Test(arguments: ["all", "time_bucket"], [-9000.0, -1800, 0])
     func `a bucket and a total of another metric are compared for each pod`(
         ended: String,

@@ -330,7 +330,7 @@ import Testing
         #expect(try await recorded.report().row("mail")?.counts == [3600, 0])
     }
 
-    /// The true totals are 7200 and 10,830, so no correction can be right for both histories.
+    /// Both histories have the same recording, but their true totals are 7200 and 10,830, so no correction fits both.
     @Test func `a filled gap and a burst of a removed pod look the same, so both warn`()
         async throws
     {

@@ -37,7 +37,8 @@ import Testing
             (["response_code": "200"], 100), (["response_code": "503"], 3),
             (["__name__": buckets, "le": "10"], 90), (["__name__": buckets, "le": "+Inf"], 100),
         ]
-        // An idle pod keeps the period covered, so that only a warning about the removal can reveal it.
+        // An idle pod has samples throughout the period. So a removal causes no warning about a gap, and only a warning
+        // about the removal itself can reveal it.
         let idle = rates.dropFirst().map { labels, _ in
             var series = ServiceReportTests.series(
                 labels.setting("pod", to: "idle").setting("response_code", to: "404")
@@ -191,7 +192,8 @@ import Testing
                 #expect(warnings == (count > 0 ? DeletedSamples.warning.string : ""))
                 return count
             }
-            // This request finds nothing, like one whose blocks were already rewritten when they were recovered.
+            // This deletion request finds no samples. The same happens after a recovery if the blocks had already been
+            // rewritten.
             var deletion = try await store.order([Self.selectors[0]], of: .anonymous, in: .all)
             try await store.advance(deletion, to: .done)
             #expect(try await warned() == 0)
@@ -224,7 +226,8 @@ import Testing
                 )
             }
             #expect(count == 50)
-            // Each expression is charged with more than 128 KiB.
+            // Each compiled expression is charged more than 128 KiB, so the peak shows that they are not all kept at
+            // once.
             #expect((128 << 10..<1 << 20).contains(peak))
         }
     }

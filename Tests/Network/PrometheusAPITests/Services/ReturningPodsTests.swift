@@ -73,7 +73,10 @@ import Testing
         return all.filter { !$0.samples.timestamps.isEmpty }
     }
 
-    /// The failures of one range on the head, of two ranges that meet, of blocks with summaries, and of recordings.
+    /// Counts the failures in five ways that must agree.
+    ///
+    /// The head and the flushed blocks are each counted as one range and as two adjacent hours. The last count is from
+    /// recordings.
     private func counts(of pods: [Pod], with extra: [Input.Series] = []) async throws -> [Double] {
         let (node, recorded) = (MeshNode(), MeshNode())
         try await node.write(series(of: pods) + extra)
@@ -104,7 +107,7 @@ import Testing
         return counts.map { $0.rounded() }
     }
 
-    /// With no attempt, the requests fail before they reach the destination.
+    /// If `attempts` is 0, the requests fail before they reach the destination.
     @Test(arguments: [0, 1, 3] as [Double], [false, true])
     func `all failures of a pod count once when it is scraped again`(
         attempts: Double,
@@ -127,7 +130,9 @@ import Testing
         #expect(try await counts(of: pods) == Array(repeating: 3, count: 5))
     }
 
-    /// The gap begins just inside the lookback of the second hour, and the other gap may end in the first hour.
+    /// The first pod's gap begins just inside the lookback period before the second hour.
+    ///
+    /// The second pod has no gap, a gap that ends in the first hour, or one that ends in the second hour.
     @Test(arguments: [0...0, 64...104, 104...164])
     func `a gap that begins in the lookback counts once`(other: ClosedRange<Int>) async throws {
         let requests = Requests(failures: 3)

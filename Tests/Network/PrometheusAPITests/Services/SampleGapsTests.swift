@@ -9,7 +9,9 @@ import Testing
 /// A target is scraped every minute, but sometimes disappears for minutes, hours or days.
 @Suite struct SampleGapsTests {
     private static let range = "up{job=\"a\"}[{{.window}}]"
-    /// Indicators that count a missing target as down, each with its events per interval and its offset in intervals.
+    /// Indicators that count a missing target as down.
+    ///
+    /// `events` is the number of events per five-minute interval, and `offset` is the query's offset in such intervals.
     private static let indicators: [(fields: String, events: Int, offset: Int)] = [
         ("error_ratio: 'absent_over_time(\(range))'", 1, 0),
         ("error_ratio: 'absent_over_time(\(range) offset 10m) or on() vector(0)'", 1, 2),
@@ -103,7 +105,7 @@ import Testing
     @Test func `an hour keeps its counts if only the samples before it have expired`() async throws
     {
         var limits = TenantLimits()
-        // This keeps the last three hours.
+        // This retention period keeps the three hours before `MeshNode.end`.
         let period = TestNode.now - MeshNode.end + 3 * MeshNode.hour
         limits.retentionRules = [
             RetentionRule(selector: "up", matchers: [.metric("up")], period: period)

@@ -83,7 +83,8 @@ import Testing
         }
         try await node.record(alsoIn: MeshNode())
         let report = try await node.report(hours: 80)
-        // The first interval after a change of the reporter looks like a difference in scrape times.
+        // When the count switches to the other proxy, the requests of the first interval look like a difference in
+        // scrape times. So one scrape is missing from the count.
         let (truth, oneScrape) = (150_900.0, 300.0)
         #expect(report.row("cart")?.counts[0]?.rounded() == truth - oneScrape)
         #expect(
@@ -211,7 +212,7 @@ import Testing
         )
     }
 
-    /// With 50 pods, the destination's excess during the pause of one is too small to be counted.
+    /// If one of 50 pods pauses, the extra requests that the destination reports are too few to be counted.
     @Test(arguments: [1, 50], [false, true])
     func `both kinds of objective warn if a caller pauses while the destination reports`(
         pods: Int,

@@ -96,7 +96,8 @@ import Traffic
         #expect(budget.text(of: "warnings").contains("scraped apart"))
     }
 
-    /// The good counter is read a few milliseconds after or before the total, which may lack its last scrape.
+    /// The good counter is scraped a few milliseconds before or after the total, and the total may lack its last
+    /// sample.
     @Test(arguments: [-3, 3] as [Int64], [0, 60_000] as [Int64])
     func `timestamps that differ by milliseconds belong to one scrape`(
         skew: Int64,

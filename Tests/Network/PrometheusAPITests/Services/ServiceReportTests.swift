@@ -6,7 +6,7 @@ import Traffic
 
 @testable import NetworkFixtures
 
-/// Inputs that the model of a mesh does not make, each with what the report has to say.
+/// Cases that the simulated mesh does not generate, each with the expected report.
 @Suite struct ServiceReportTests {
     typealias Series = (labels: Labels, samples: SampleColumns)
 
@@ -69,7 +69,7 @@ import Traffic
         )
     }
 
-    /// The bucket +Inf is kept for the given seconds of two hours.
+    /// The `+Inf` bucket has samples only in the range `kept`, in seconds since the start of the two hours.
     @Test(
         arguments: [["10", "+Inf"], ["5", "10", "+Inf"], ["+Inf"]],
         [nil, 0...5400, 5400...7200, 0...7200] as [ClosedRange<Double>?]
@@ -348,7 +348,8 @@ import Traffic
 
     @Test(
         arguments: [
-            // The sidecar is idle; it is bypassed; most callers are not scraped; the destination does not know the cluster.
+            // The four cases, in order: the caller's sidecar is idle, the sidecar is bypassed, most callers are not
+            // scraped, and the destination does not know the caller's cluster.
             (0, ["reporter": "waypoint", "response_code": "503"], [36_000, 36_000]),
             (10, ["reporter": "waypoint", "response_code": "5xx"], [72_000, 36_000]),
             (1, ["reporter": "destination"], [36_000, 0]),
@@ -381,7 +382,7 @@ import Traffic
             of:
                 "sum(increase(engram:requests[1h] offset 1h)) + sum(increase(engram:requests{workload='cart'}[1h]))"
         )
-        // Where the reporter changes, a scrape may be lost.
+        // One scrape may be lost when the count switches between the source and the destination.
         #expect((hasDestination ? 7100...7200 : 7200...7200).contains(try #require(hours)))
     }
 
@@ -390,7 +391,7 @@ import Traffic
         pause: Double,
         delay: Double
     ) async throws {
-        // The source returns within the second hour, and just before it.
+        // The source returns either within the second hour or just before that hour.
         for end in [-1000.0, -3660] {
             let node = MeshNode()
             try await node.write([

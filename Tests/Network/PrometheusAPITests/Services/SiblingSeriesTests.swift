@@ -33,7 +33,7 @@ import Testing
         }
         let siblings = try SiblingSeries(lives.map { ($0, .max) }, in: memory)
         for start in stride(from: 0 as Int64, to: 1_800_000, by: 30_000) {
-            // The last sample of each series before it ends or falls, among the series with a sample at `start`.
+            // For each series with a sample at `start`, find the last sample before the series ends or its value falls.
             let reaches = zip(series, lives).compactMap {
                 series,
                 life -> (sample: Int64, event: Int64)? in

@@ -44,7 +44,8 @@ import Traffic
                 return 10 * (second + (cause == .restart && second > end ? -end : 7200))
             },
         ])
-        // A summary does not show when a counter became idle, so an expiry without a marker may have the warning.
+        // The expiry case is never flushed. A block's summary does not show when a counter became idle, so an expiry
+        // without a staleness marker could cause the warning.
         if cause != .expiry, Bool.random(using: &random) { _ = await node.node.ingester.flushAll() }
         for fields in Self.indicators {
             for period in ["1h", "12h"] {

@@ -65,7 +65,7 @@ struct Client: Sendable {
 
     /// Runs the body with a client that has a connection to a server.
     ///
-    /// The live tests of the framework end when any test sends this process a signal.
+    /// The framework's own live test mode is not used, because it ends when any test sends this process a signal.
     private static func serve(
         _ router: Router<APIContext>,
         _ body: @Sendable @escaping (Client) async throws -> Void

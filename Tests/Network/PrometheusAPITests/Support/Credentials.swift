@@ -6,7 +6,7 @@ import Testing
 @testable import NetworkFixtures
 @testable import PrometheusAPI
 
-/// Clients with one scope each and access to all tenants, and how the server knows them.
+/// The credentials of one client per scope, each with access to all tenants, and the server's matching authentication.
 struct Credentials {
     enum Kind: CaseIterable {
         case storedToken
@@ -77,7 +77,7 @@ extension HTTPField {
     }
 }
 
-/// Knows only JSON Web Tokens, at the beginning of 1970.
+/// Accepts only JSON Web Tokens, and verifies them as if the current time were the Unix epoch.
 private struct WebTokens: AccessTokenDirectory {
     let verifier: JWTVerifier
 

@@ -3,7 +3,7 @@ import MetricsModel
 
 @testable import NetworkFixtures
 
-/// What a store in memory knows about retention if no compactor ever runs.
+/// The `RetentionStore` of an in-memory store on which no compactor ever runs.
 struct UncompactedStore: RetentionStore {
     let store: MemoryStore
 

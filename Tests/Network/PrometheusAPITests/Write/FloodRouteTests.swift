@@ -42,7 +42,7 @@ import Testing
                 // One series is new, the others are known.
                 let other = try await client.push(Self.series(0..<step + 1, step), tenant: "small")
                 #expect(other.status == 204, "\(other.body)")
-                // A flush that waits for the store adds up to a third.
+                // While a flush waits for the store, memory use may exceed the limit by up to a third.
                 #expect(ingester.memorySize < Self.limit / 3 * 4)
                 guard answer.status != 204 else {
                     next += 200
@@ -53,7 +53,7 @@ import Testing
                 #expect(answer.body.contains("its share of ingester.maxMemory"), "\(answer.body)")
                 _ = await ingester.watchMemory()
             }
-            // Without the store nothing can leave memory; with it, each refusal is followed by a success.
+            // While the store is down, no flush can free memory. Otherwise each refusal is followed by a success.
             #expect(isStoreAway ? refusals > 50 : (2...10).contains(refusals), "\(refusals)")
             guard !isStoreAway else { return }
             #expect(await ingester.flushAll().failures.isEmpty)

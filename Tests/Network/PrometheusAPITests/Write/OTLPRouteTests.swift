@@ -188,7 +188,7 @@ import Testing
         #expect(key.property.expectation == "one of " + names)
     }
 
-    /// The trailers of a call.
+    /// Makes one gRPC call for each body, and returns the trailers of each call.
     private static func call(
         _ node: TestNode,
         _ bodies: [[UInt8]],

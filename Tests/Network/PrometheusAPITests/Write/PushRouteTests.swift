@@ -51,7 +51,7 @@ import Testing
             let answer = try await client.push([(["__name__": "up"], [(TestNode.now, 2)])])
             #expect(answer.status == 400)
             #expect(Self.counts(answer) == ["0", "0", "0"])
-            // By these words Grafana knows that it may ignore the error.
+            // Grafana looks for these words to decide that it may ignore the error.
             #expect(answer.body.contains("duplicate sample for timestamp"))
         }
     }

@@ -11,7 +11,7 @@ import Testing
 
 @testable import NetworkFixtures
 
-/// Processes that count by themselves and send by OTLP, compared with what queries say.
+/// Compares query results with the true counts of simulated processes that send their counters by OTLP.
 @Suite struct SenderModelTests {
     /// One request of a process, with its count as a delta and as a total.
     private struct Report {
@@ -47,7 +47,9 @@ import Testing
         }
     }
 
-    /// Long and short lives; most processes stamp whole minutes, and many have equal deltas.
+    /// Returns the reports of eight processes that each run for one to six minutes.
+    ///
+    /// Most reports have timestamps at whole minutes before `TestNode.now`, and many have equal deltas.
     private static func reports(_ random: inout SeededGenerator) -> [Report] {
         (0..<8).flatMap { process in
             let offset: Int64 = Int.random(in: 0..<3, using: &random) == 0 ? 20 : 0

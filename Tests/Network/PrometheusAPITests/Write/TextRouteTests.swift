@@ -9,7 +9,7 @@ import Testing
 
 @testable import PrometheusAPI
 
-/// The text formats of Prometheus, and with them what all protocols beside remote write have in common.
+/// Prometheus' text formats, and the behaviour that all write protocols other than remote write share.
 @Suite struct TextRouteTests {
     private static func send(
         _ body: ByteBuffer,
@@ -101,7 +101,7 @@ import Testing
 
     @Test func `every compression gives the same, named or not`() async throws {
         try await TestNode().serve { client async throws in
-            // Far more than the first guess of the size.
+            // The padding makes the body far larger than the first estimate of its decompressed size.
             let padding = String(repeating: "\n", count: 100_000)
             var twoMembers = try Self.gzip("a{n=\"6\"}")
             twoMembers.writeImmutableBuffer(try Self.gzip(" 1"))

@@ -5,7 +5,7 @@ import TestSupport
 /// Real processes that are stopped and started: two distributors, ingesters in three zones, two queriers, and a
 /// PostgreSQL.
 final class ChaosCluster {
-    /// Shown in reports.
+    /// The block duration of the ingesters, in seconds.
     static let blockSeconds = 60
     /// The longest time that a querier may take to use the database again after an outage.
     static let reconnectSeconds = 20.0
@@ -18,7 +18,7 @@ final class ChaosCluster {
     let distributors: [EngramProcess]
     private(set) var ingesters: [EngramProcess]
     let queriers: [EngramProcess]
-    /// The host of one of the first ingesters; nil if the machine allows no network namespaces.
+    /// The separate host of the third ingester; nil if the machine allows no network namespaces.
     let host: IsolatedHost?
     private let common: [String]
     private var addedCount = 0
@@ -28,7 +28,7 @@ final class ChaosCluster {
     /// - Parameter host: Runs one of the three ingesters; nil if all run on this host.
     init(host: IsolatedHost? = nil, hasStandby: Bool = false) throws {
         self.host = host
-        // The other host connects to another address.
+        // An ingester on the separate host cannot use loopback, so PostgreSQL also listens on `outerAddress`.
         let addresses = ["127.0.0.1"] + [host?.outerAddress].compactMap(\.self)
         let settings = ["listen_addresses=\(addresses.joined(separator: ","))"]
         let primary = try ThrowawayPostgres.start(settings: settings)
@@ -39,7 +39,7 @@ final class ChaosCluster {
         common = [
             "--ring-replication-factor", "3", "--ring-poll-interval", "300ms",
             "--ring-heartbeat-timeout", "15s", "--telemetry-log-format", "text",
-            // One ingester may be on a host of its own, which is not reached by loopback.
+            // Allow plaintext explicitly, because the calls to an ingester on a separate host do not use loopback.
             "--rpc-plaintext", "true",
         ]
         let grace = ["--limits-creation-grace-period", "1s"]
@@ -100,7 +100,7 @@ final class ChaosCluster {
     /// Whether there is an additional ingester, which can be removed.
     var hasAdded: Bool { ingesters.count > 3 }
 
-    /// Makes the ingester leave that was added last.
+    /// Stops the most recently added ingester, and returns its exit status.
     func removeIngester() throws -> Int32 {
         try ingesters.removeLast().stop(within: 120)
     }
@@ -125,7 +125,7 @@ final class ChaosCluster {
         for ingester in ingesters where isReachable(ingester) { try ingester.flush() }
     }
 
-    /// Promotes the standby, which lacks all that was committed during the work.
+    /// Cuts off the standby, runs `work`, and promotes the standby, so that all commits during `work` are lost.
     func failOver(losing work: () throws -> Void) throws {
         guard let standby else { throw TestSupportError("there is no standby") }
         try standby.catchUp(with: postgres)
@@ -136,7 +136,7 @@ final class ChaosCluster {
         (postgres, self.standby) = (standby, nil)
     }
 
-    /// Samples in blocks of a tenant that queries read and that end before a time, ms.
+    /// Returns the number of samples in a tenant's live blocks that end at or before `time`, in milliseconds.
     func storedSamples(of tenant: String, before time: Int64) throws -> Int {
         let answer = try postgres.query(
             """

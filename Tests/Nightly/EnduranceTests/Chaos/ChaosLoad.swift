@@ -20,7 +20,7 @@ final class ChaosLoad {
 
     /// Writes and queries until the work ends.
     ///
-    /// - Parameter recent: How many of the newest requests are queried; nil for all.
+    /// - Parameter recent: Queries read the samples of this many of the newest write requests; nil for random ranges.
     func run(
         recent: Int? = nil,
         during work: () throws -> Void

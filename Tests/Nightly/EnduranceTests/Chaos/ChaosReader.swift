@@ -7,13 +7,13 @@ struct ChaosReader: Sendable {
     /// Counts of the answers.
     struct Outcome: Sendable {
         var answered = 0
-        /// Successful answers without the store.
+        /// The number of successful answers that came only from the ingesters, because the database was down.
         var withoutStore = 0
         /// For each answer that warned of a database outage, the time from the query to the answer.
         var warnedQueries: [ClosedRange<ContinuousClock.Instant>] = []
         /// Failed queries by reason, with the first text of each.
         var failures: [String: (count: Int, text: String)] = [:]
-        /// Wrong answers: samples that are missing, twice or wrong.
+        /// Descriptions of wrong answers, such as those with missing, duplicated or wrong samples.
         var faults: [String] = []
         var durations: [Double] = []
 
@@ -44,7 +44,7 @@ struct ChaosReader: Sendable {
 
     /// Queries until the flag is set.
     ///
-    /// - Parameter recent: How many of the newest requests are queried; nil for all.
+    /// - Parameter recent: Queries read the samples of this many of the newest write requests; nil for random ranges.
     func run(until stop: StopFlag, seed: UInt64, recent: Int? = nil) -> Outcome {
         var random = SeededGenerator(seed: seed)
         var outcome = Outcome()
@@ -70,7 +70,7 @@ struct ChaosReader: Sendable {
         ask(function, of: book, requests, port: port, &outcome)
     }
 
-    /// Queries the count or the sum of some requests' samples.
+    /// Queries the count or the sum of the samples that the given write requests sent.
     func ask(
         _ function: String,
         of book: SampleBook,

@@ -28,7 +28,7 @@ final class ChaosRun {
     private let report: ChaosReport
     private var random: SeededGenerator
     private(set) var counts: [Event: Int] = [:]
-    /// The times of the events that stopped the database, each until the queriers must have connected again.
+    /// The time spans in which the database was stopped, each extended by the time that queriers may take to reconnect.
     private(set) var databaseOutages: [ClosedRange<ContinuousClock.Instant>] = []
 
     /// The maximum number of additional ingesters.
@@ -134,7 +134,10 @@ final class ChaosRun {
         }
     }
 
-    /// The third ingester hangs meanwhile, so that one process would make a quorum if it counted twice.
+    /// Kills two ingesters, and restarts one of them at the address of the other.
+    ///
+    /// The third ingester hangs meanwhile. So the restarted process would form a quorum alone if it were counted as
+    /// both ingesters.
     private func reuseAddress() throws {
         let (dead, late) = (cluster.ingesters[0], cluster.ingesters[1])
         late.killNow()
@@ -146,7 +149,9 @@ final class ChaosRun {
         try dead.launch()
     }
 
-    /// One ingester has missed some writes before, and the only one that still has them hangs afterwards.
+    /// Makes the second ingester lose its disk after the first one has missed some writes.
+    ///
+    /// Then only the third ingester has those writes, and it hangs for a while.
     private func loseDisk() throws {
         let emptied = cluster.ingesters[1]
         try kill(cluster.ingesters[0])
@@ -155,7 +160,8 @@ final class ChaosRun {
         try emptied.loseDisk()
         try emptied.start()
         hang(cluster.ingesters[2])
-        // Until then it is the one ingester that may be missing.
+        // The cluster tolerates only one missing ingester, and `emptied` counts as missing until its log gap has
+        // closed.
         try eventually(within: 120, "a closed gap in \(emptied.log)", every: 0.2) {
             try emptied.metric("engram_ingester_log_gap") == 0
         }

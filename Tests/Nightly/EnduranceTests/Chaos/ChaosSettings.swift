@@ -4,7 +4,7 @@ import Foundation
 enum ChaosSettings {
     static var chaosSeconds: Double { 60 * (number("ENGRAM_CHAOS_MINUTES") ?? 1) }
 
-    /// The shortest outage of the database; nil for the time until windows are due.
+    /// The minimum duration of the database outage; if nil, the outage lasts until every ingester has failed to flush.
     static var outageSeconds: Double? { number("ENGRAM_OUTAGE_MINUTES").map { 60 * $0 } }
 
     static var seed: UInt64 { number("ENGRAM_CHAOS_SEED").map { UInt64($0) } ?? 16 }

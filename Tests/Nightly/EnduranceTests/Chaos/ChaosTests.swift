@@ -59,7 +59,7 @@ extension EnduranceTests.ChaosTests {
             sleepSeconds(6)
             try cluster.flush()
             let flushedAt = Moment.now
-            // Longer than the range of the queries during the outage.
+            // Wait until the queries for recent samples no longer reach back to the flush.
             sleepSeconds(8)
             try Self.awaitRecentInMemory(load.books, flushedAt: flushedAt)
         }
@@ -67,7 +67,7 @@ extension EnduranceTests.ChaosTests {
         #expect(before.reads.faults.isEmpty && before.reads.failures.isEmpty)
         #expect(before.reads.warnedQueries.isEmpty)
         let old = 0...8
-        // The flushed samples end with these windows.
+        // The number of write requests before the outage; it must grow during the outage.
         let flushed = load.books[0].count
 
         report.note("PostgreSQL stops")
@@ -77,7 +77,8 @@ extension EnduranceTests.ChaosTests {
         var refusal = ChaosReader.Outcome()
         var ownReads = ChaosReader.Outcome()
         var outage = try load.run(recent: Self.recentCount) {
-            // A refusal names a time only if the ingesters report their times within half a second.
+            // The error for an old range names the earliest available time only if the ingesters report their times
+            // within half a second, so retry until it does.
             try eventually(within: 60, "refusal that names a time", every: 0.1) {
                 refusal = ChaosReader.Outcome()
                 load.reader.ask(
@@ -90,7 +91,8 @@ extension EnduranceTests.ChaosTests {
                 guard let text = refusal.failures["503"]?.text else { return true }
                 return text.contains("without it only samples from ")
             }
-            // A window may be due at once, so the outage also lasts for some writes and queries.
+            // A flush may fail at once, which would end the outage. So first make sure that some writes and queries
+            // run.
             try load.awaitWriters(report)
             var random = SeededGenerator(seed: ChaosSettings.seed)
             for _ in 0...10 { load.reader.ask(&ownReads, recent: Self.recentCount, using: &random) }
@@ -148,7 +150,7 @@ extension EnduranceTests.ChaosTests {
         try load.checkEverything(report, "all from blocks")
     }
 
-    /// Waits until no flush has taken the samples of the newest requests, and the window lasts for five more seconds.
+    /// Waits until the newest requests are all unflushed and the current window has at least five seconds left.
     ///
     /// - Parameter flushedAt: When the last flush on request ended, in milliseconds since the Unix epoch.
     private static func awaitRecentInMemory(_ books: [SampleBook], flushedAt: Int64) throws {
