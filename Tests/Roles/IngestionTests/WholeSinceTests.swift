@@ -9,7 +9,7 @@ import Testing
     private let tenant = TenantID.anonymous
     private let start = Fixture.start
     private let window = Fixture.window
-    /// The default of the limit.
+    /// The default limit on how far a timestamp may be in the future, in milliseconds.
     private let ahead = TenantLimits().creationGracePeriodMilliseconds
 
     @Test func `samples from before the start may be in blocks`() async throws {
@@ -106,7 +106,7 @@ import Testing
         #expect(try await since(["a", "c"], from: whole) == nil)
         #expect(try await since(["a", "b"], from: whole - 1) == nil)
         #expect(try await since(["a", "b"], from: whole - 1, departure: left) == whole)
-        // A querier of an earlier version names no ingesters, and expects a time.
+        // A querier of an earlier version sends no list of ingesters, and must get a time instead of nil.
         #expect(try await since([], from: .max) == whole)
     }
 
@@ -127,7 +127,7 @@ import Testing
         let second = Fixture(past: past)
         second.clock.advance(by: .milliseconds(window))
         #expect(try await since(second) == start + window + 1)
-        // The next run knows it too, even if this one has stored nothing.
+        // The second run passes `past` on to the next run, although it has stored nothing itself.
         #expect(second.ingester.storedPast == past)
     }
 

@@ -90,7 +90,8 @@ import Testing
             #expect(found.first?.series.map(\.labels) == [series[number].labels])
             counts.append(store.reads.count - before)
         }
-        // The first time these are the directory and all label pages, then only the page with the pod.
+        // The first query reads the directory and all label pages. The second query reads only the label page that
+        // contains its pod.
         #expect(counts[1] + 3 <= counts[0], "\(counts)")
     }
 
@@ -162,7 +163,7 @@ import Testing
         let byte = block.directory.upperBound + (isDirectory ? -1 : 1)
         store.damage(byte: byte)
         await #expect(throws: QueryError.self) { try await reader.select(request(name: "m1")) }
-        // The same bit again.
+        // Flipping the same bit again repairs the block.
         store.damage(byte: byte)
         #expect(try await reader.select(request(name: "m1")).count == 1)
     }
@@ -178,7 +179,7 @@ import Testing
             store.damage(byte: byte)
             let reader = BlockReader(store)
             do {
-                // Damages a byte that no query reads, such as one of a digest.
+                // The query may succeed if it does not read the damaged byte, such as a byte of a digest.
                 let found = try await reader.select(all)
                 let expected = series.sorted { $0.labels < $1.labels }
                 #expect(found.flatMap { $0.series.map(\.labels) } == expected.map(\.labels))

@@ -17,7 +17,10 @@ import Testing
 
     private let store = MemoryStore()
 
-    /// Pairs of series share their timestamps: even ones and uneven ones, from midnight on and from a bit later.
+    /// Stores days of eight series, which form four pairs with equal timestamps.
+    ///
+    /// Two pairs have regular intervals, and two have jitter. One pair of each kind begins at midnight, and the other 2
+    /// ms later.
     init() throws {
         var random = SeededGenerator(seed: 1)
         for day in 0..<Self.dayCount {

@@ -44,7 +44,7 @@ import Testing
         #expect(estimate.recentSeriesCount == 3)
         let recent = try #require(estimate.recentSampleCount)
         #expect((290...320).contains(recent))
-        // The directory and the labels; a query also reads samples.
+        // `explain` has read only the block's directory and labels, so a query needs more reads for the samples.
         let reads = store.reads.count
         _ = try await querier.query(Self.request("requests_total{pod!=\"3\"}"))
         #expect(store.reads.count > reads)

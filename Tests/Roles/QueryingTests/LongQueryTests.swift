@@ -57,7 +57,8 @@ import Testing
 
     @Test(arguments: ["sum(rate(m_total[6h15s]))", "sum(increase(m_total[5d]))"])
     func `memory does not grow with the range`(text: String) async throws {
-        // The ledger is charged in steps of a thousandth of its limit.
+        // Memory is charged to the ledger in steps of about a thousandth of the limit, so a low limit makes the
+        // measured peaks precise.
         let short = querier { $0.maximumMemory = 1 << 20 }
         let long = querier { $0.maximumMemory = 1 << 20 }
         _ = try await short.query(QueryRequest(text, at: 0, to: 45 * Self.day, step: 6 * Self.hour))
@@ -73,7 +74,8 @@ import Testing
             step: Self.hour
         )
         _ = try await querier().query(request)
-        // Two reads for one day (directories, labels), then three (also samples) for each of two 16-day parts.
+        // The query first reads the directories and labels of one day, which takes two reads. Each of the two 16-day
+        // parts then takes three reads: directories, labels and samples.
         #expect(calls.all.count { $0 == "read" } <= 8)
     }
 

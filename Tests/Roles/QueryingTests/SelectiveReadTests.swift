@@ -29,11 +29,13 @@ import Testing
         let block = try Self.block()
         store.add(block, of: .anonymous, times: Self.blockCount, step: 86_400_000)
         let total = block.body.count * Self.blockCount
-        // Pages do not shrink with the tenant, so a smaller one may read as many bytes as one of 60,000 series.
+        // Pages have the same size for a small tenant. So a tenant with fewer than 60,000 series may read as many bytes
+        // as a tenant with 60,000.
         let scale = max(1, 60_000 / Double(Self.seriesCount))
 
-        // One pod of one among many metrics, then one pod of the metric with a tenth of all series. With fewer
-        // series, reading a whole page of samples has more weight.
+        // Each query selects one pod, first of a small metric and then of the metric that has a tenth of all series.
+        // The second query gets a higher limit if the tenant has few series, because one whole page of samples is then
+        // a larger fraction of the total.
         let limits = [("metric_17", 0.01), ("large", Self.seriesCount < 500_000 ? 0.02 : 0.01)]
         for (metric, limit) in limits {
             let reader = BlockReader(store: store, cacheSize: 64 << 20, workers: SerialWorkers())
@@ -62,7 +64,7 @@ import Testing
                 \(found[0].series.count) series a block
                 """
             )
-            // One each for the catalog, directories, labels and samples.
+            // The store gets one call each for the catalog, the directories, the labels and the samples.
             #expect(calls.all.count - statements == 4)
             if Self.seriesCount >= 500_000 {
                 print(
@@ -73,10 +75,10 @@ import Testing
         }
     }
 
-    /// One day of a tenant.
+    /// Builds the block of one day of a tenant.
     ///
-    /// One tenth of the series belongs to one metric, the others to 500 equal metrics. Each series has a pod; there
-    /// are as many pods as a metric has series.
+    /// One tenth of the series belongs to one metric, and the rest is divided equally among 500 metrics. Within a
+    /// metric, each series has a different pod.
     ///
     /// Series have fewer samples than in a real day, which makes the share of the labels larger.
     private static func block() throws -> EncodedBlock {

@@ -7,7 +7,7 @@ import Testing
 @testable import Querying
 @testable import Traffic
 
-/// Counts of traffic find the same pauses, staleness markers and resets in summaries as in all samples.
+/// Checks that traffic counting finds the same pauses, staleness markers and resets in summaries as in raw samples.
 @Suite(.timeLimit(.minutes(5))) struct SummarizedCounterTests {
     private struct Found {
         var lifetimes: [Labels: [String]] = [:]
@@ -65,9 +65,11 @@ import Testing
         #expect(found.pointCount < expected.pointCount / 2)
     }
 
-    /// Leaves out the series with values that no counter has, because their counts always have a warning.
+    /// Reads the counters and returns their lifetimes.
     ///
-    /// - Parameter length: nil reads all samples.
+    /// Series with values that a counter cannot have are skipped, because their counts always carry a warning.
+    ///
+    /// - Parameter length: The time between the edges of the summaries, in milliseconds; nil reads all samples.
     private func read(
         _ store: MemoryStore,
         _ span: ClosedRange<Int64>,

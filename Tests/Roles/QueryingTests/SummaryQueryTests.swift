@@ -7,10 +7,10 @@ import Testing
 
 @testable import Querying
 
-/// Queries over summaries have the same bits as over all samples.
+/// Checks that queries give bit-identical results whether they read summaries or all samples.
 @Suite(.timeLimit(.minutes(5))) struct SummaryQueryTests {
     private static let (hour, day) = (MadeUpDays.hour, MadeUpDays.day)
-    /// For tests that neither draw from it nor count its reads.
+    /// Data that is shared by the tests that neither use its random generator nor count the reads of its stores.
     private static let days = Result { try MadeUpDays(seed: 1) }
     private static let functions = [
         "rate", "increase", "delta", "resets", "changes", "min_over_time", "max_over_time",
@@ -169,7 +169,7 @@ import Testing
         }
     }
 
-    /// Mostly with edges that summaries can serve, and sometimes just beside them.
+    /// Returns a random query whose window edges usually allow the use of summaries, and sometimes are slightly off.
     private func request(_ function: String, _ days: inout MadeUpDays) -> QueryRequest {
         let step = days.pick([1, 2, 6, 6, 24, 24]) * Self.hour
         let length =

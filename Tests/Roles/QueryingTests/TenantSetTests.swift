@@ -71,7 +71,8 @@ import Testing
         let wanted = LabelMatcher(name: "job", equals: "x")
         for names in [["a"], ["a", "b"]] {
             let set = try TenantSet(try names.map { try TenantID($0) }, visible: visible)
-            // They apply to labels as they are stored, also in a federated query.
+            // The `visible` matchers apply to the stored labels. So their matcher on `__tenant_id__` is kept and does
+            // not select tenants, even in a federated query.
             #expect(set.pruned([wanted]).matchers == [wanted] + visible)
             #expect(set.pruned([]).matchers == visible)
             #expect(set.pruned([]).tenants.map(\.name) == names)

@@ -6,10 +6,10 @@ import Testing
 
 @testable import Querying
 
-/// Names and values that only look the same are different.
+/// Checks that names and values with different bytes stay distinct, even if Unicode considers them equivalent.
 @Suite struct UnicodeEquivalenceTests {
     private static let one = "caf\u{E9}"
-    /// Comes first in the order of bytes.
+    /// Looks the same as `one`, but sorts before it in byte order.
     private static let other = "cafe\u{301}"
 
     private static let querier = {
@@ -27,7 +27,7 @@ import Testing
         return Querier(FixedDirectory(ingesters: [MemoryIngester(data: [.anonymous: series])]))
     }()
 
-    /// `A` and `B` stand for the two texts.
+    /// In the queries and the expected labels, `A` stands for `one` and `B` for `other`.
     @Test(arguments: [
         (#"sum by ("A", "B") (m)"#, [#"{B="1", A="1"}"#, #"{B="2", A="1"}"#, #"{B="2", A="2"}"#]),
         (

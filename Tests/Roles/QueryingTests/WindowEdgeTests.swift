@@ -6,7 +6,7 @@ import Testing
 
 @testable import Querying
 
-/// Queries that read only the samples around their edges have the same bits as over all samples.
+/// Checks that a query gives bit-identical results whether it reads all samples or only those near its window edges.
 @Suite struct WindowEdgeTests {
     private static let calls = [
         "rate(m[$])", "increase(m[$] anchored)", "rate(m[$] smoothed)", "delta(m[$] anchored)",
@@ -124,7 +124,7 @@ import Testing
         return series.map { "\($0.histograms)" }
     }
 
-    /// Counting histograms, in which now and then one thing changes.
+    /// Returns counter histograms with occasional irregularities, such as a reset or a change of schema.
     private static func histograms(
         _ seconds: Range<Int64>,
         endingWithFloat: Bool,
@@ -159,9 +159,10 @@ import Testing
         return samples
     }
 
-    /// The number chooses among six kinds of values, each without, with few, or with many staleness markers.
+    /// Returns the random samples of the series `number`.
     ///
-    /// Series 18 to 20 have histograms, and the last of them sometimes has floats instead.
+    /// Series 0 to 17 combine six kinds of float values with no, few or many staleness markers. Series 18 to 20 have
+    /// histograms, but series 20 sometimes has floats instead.
     private static func series(
         _ number: Int,
         _ seconds: Range<Int64>,
@@ -194,7 +195,7 @@ import Testing
             samples.values[samples.count - 1] = StaleMarker.value
         }
         if number % 4 == 2 {
-            // The start changes within the second block, or only between the blocks.
+            // The start timestamp changes either between the first two blocks (599,950) or within the second (900,000).
             let restart: Int64 = number < 8 ? 599_950 : 900_000
             samples.startTimestamps = samples.timestamps.map { $0 > restart ? restart : -5 }
         }

@@ -12,7 +12,9 @@ import Testing
 @Suite struct GroupEvaluatorTests {
     private static let minute: Int64 = 60_000
 
-    /// Counts samples outside of a query's range as read, as an ingester does if their chunk overlaps it.
+    /// A reader that always reports some samples as read, even if the query's range has none.
+    ///
+    /// An ingester does the same if a chunk overlaps the range and all its samples lie outside it.
     private struct ChunkReader: ExpressionEvaluator, StalenessReader {
         let tenant: MemoryTenant
 
@@ -47,7 +49,7 @@ import Testing
         }
     }
 
-    /// Gets the samples only after its first query.
+    /// A reader whose first query finds nothing, as if the samples arrived just after it.
     private final class LateReader: ExpressionEvaluator, StalenessReader {
         private let tenant: MemoryTenant
         private let isFirst = Atomic(true)
@@ -138,7 +140,7 @@ import Testing
         }
     }
 
-    /// A ruler over `up{job="api"}`, which has a point each minute.
+    /// Evaluates one rule group over the series `up{job="api"}`, which has a sample each minute.
     private struct Bench {
         let tenant: MemoryTenant
         var group: RuleGroup
@@ -165,7 +167,7 @@ import Testing
             )
         }
 
-        /// Evaluates at a number of minutes.
+        /// Evaluates the group at minute `time`.
         mutating func evaluate(
             _ time: Int64,
             isCatchUp: Bool = false,
@@ -225,7 +227,7 @@ import Testing
         #expect(bench.state.rules[0].alerts.active.map(\.activeAt) == [0])
     }
 
-    /// As if the sender was away for some minutes, and then sent everything that it had kept.
+    /// Simulates a sender that is down for some minutes, and then sends all samples that it has buffered.
     @Test func `an alert goes on while no data comes, and recordings get no gap`() async throws {
         let rules = Self.down + "  - {record: a, expr: up + 1}\n"
         var bench = try Bench(up: "0x3", rules)
@@ -266,7 +268,8 @@ import Testing
             // The tenant goes on sending other series.
             (points: "0x3", expression: "up == 0", sentUntil: 99, end: 8),
             (points: "0x3 stale", expression: "max_over_time(up[5m]) == 0", sentUntil: 99, end: 8),
-            // The last thing that it has sent is the end of the series, or its recovery.
+            // The tenant stops sending, but has sent a staleness marker first, or the alert's condition ends regardless
+            // of missing samples.
             (points: "0x3 stale", expression: "max_over_time(up[5m]) == 0", sentUntil: 4, end: 8),
             (points: "0x3", expression: "vector(time()) < 300", sentUntil: 3, end: 5),
         ] as [(String, String, Int64, Int64)]
@@ -332,7 +335,9 @@ import Testing
         #expect(Set(sent.filter(\.isResolved).map(\.endsAt)).count == ends)
     }
 
-    /// The recording `up` has a value in each minute up to `last`, and with even seeds a marker one minute later.
+    /// The recorded series `up` has a sample each minute until minute `last`.
+    ///
+    /// With even seeds, a staleness marker follows one minute later.
     @Test(arguments: Effort.seeds(0..<200 as Range<UInt64>))
     func `only a marker ends the alert over a recording, whichever evaluations fail or are missed`(
         seed: UInt64
@@ -660,7 +665,7 @@ import Testing
     }
 }
 
-/// What is said about rules that have nothing to compute.
+/// Tests how rules are reported whose selectors match no series.
 @Suite struct MissingSeriesTests {
     @Test func `a rule without any series for a day says so once`() async throws {
         let rules = """

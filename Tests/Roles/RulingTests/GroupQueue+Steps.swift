@@ -3,7 +3,7 @@ import MetricsModel
 
 @testable import Ruling
 
-/// The steps that the ruler takes around the lock of its queue.
+/// Shortcuts for tests, which combine steps that the ruler runs partly inside and partly outside the queue's lock.
 extension GroupQueue {
     @discardableResult
     mutating func replaceGroups(

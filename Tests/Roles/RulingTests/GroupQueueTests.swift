@@ -50,7 +50,7 @@ import Testing
         #expect(removed.map(\.key) == [gone])
     }
 
-    /// A tenant with more work than can be done, and others.
+    /// The tenant `busy` has more due groups than can run at once, and the tenant `calm` has only three.
     @Test func `groups of a tenant do not wait for those of another one`() throws {
         var groups: [RuleGroupKey: RuleGroup] = [:]
         for number in 0..<100 {
@@ -74,7 +74,8 @@ import Testing
         #expect(third.map(\.key.tenant.name) == ["calm"])
 
         for group in first.prefix(2) + third { queue.end(group.key) }
-        // The usual maximum allows one more evaluation, and the calm tenant has fewer.
+        // Three of at most four evaluations are running. The calm tenant gets the fourth, because it has fewer running
+        // than the busy tenant.
         let fourth = queue.matchAndTakeDue(at: 6 * Self.minute, atMost: 4)
         #expect(fourth.map(\.key.tenant.name) == ["calm"])
     }

@@ -1,7 +1,7 @@
 import Foundation
 import TestSupport
 
-/// The files with the answers of Prometheus, next to the package.
+/// The reference files with the results of Prometheus, which are in a folder beside the checkout.
 enum References {
     private static let folder =
         Checkout.file("../shared/rules").path + "/"

@@ -22,7 +22,7 @@ import Testing
                 problems = error.problems
             }
             #expect(problems.isEmpty == one.errors.isEmpty, "\(one.id): \(problems)")
-            // Errors of the YAML itself have other words.
+            // YAML errors are skipped, because our parser words them differently.
             for error in one.errors where !error.hasPrefix("yaml:") {
                 let (place, reason) = parts(of: error)
                 let known = problems.first { $0.reason.hasSuffix(reason) }
@@ -35,7 +35,9 @@ import Testing
         }
     }
 
-    /// Splits `0:0: 4:12: reason`, which names the last known position.
+    /// Splits a Prometheus error such as `0:0: 4:12: reason` into its last position and its reason.
+    ///
+    /// The position is nil if the error has none, or if the last one is `0:0`.
     private func parts(of error: String) -> (place: String?, reason: String) {
         var place: String?
         var rest = Substring(error)

@@ -10,11 +10,11 @@ import Testing
 @testable import AlertSending
 @testable import Ruling
 
-/// What all alerts of a rule, and all rules of a group, may take together.
+/// Tests the limits on the resources that all alerts of a rule, and all rules of a group, may use together.
 @Suite(.timeLimit(.minutes(5))) struct RuleLimitTests {
     private static let tooLarge = "labels and annotations are too large"
 
-    /// A tenant with series named `m`, which counts how rules use its turns.
+    /// A tenant with series named `m`, which counts how often rules call the `check` closure of `compute`.
     private final class Tenant: ExpressionEvaluator {
         let memory: MemoryTenant
         let checks = Atomic(0)
@@ -249,7 +249,7 @@ import Testing
         let tenant = Tenant(["caf\u{E9}", "cafe\u{301}"].map { ["__name__": "m", "n": $0] })
         var state = GroupState()
         let sent = try await tenant.evaluate([try alert("")], &state)
-        // Queues know alerts by these labels.
+        // Delivery queues identify alerts by these labels, so the labels must differ.
         #expect(Set(sent.map(\.labels)).count == 2)
     }
 }

@@ -22,7 +22,7 @@ import Testing
         "promql_expr_test: [{<<: {expr: time()}, eval_time: 1m, exp_samples: [{value: 60}]}]",
         "start_timestamp: 1_600_000_000, input_series: [{series: up, values: 0 0}], promql_expr_test: [{expr: timestamp(up), eval_time: 1m, exp_samples: [{value: 1600000060}]}]",
         "start_timestamp: 2020-09-13T14:26:40+02:00, promql_expr_test: [{expr: time(), exp_samples: [{value: 1600000000}]}]",
-        // No alert is held when its series ends.
+        // In a rule test, an alert is not kept firing when the samples of its series stop.
         "input_series: [{series: up, values: 0 0}], alert_rule_test: [{eval_time: 10m, alertname: Down, exp_alerts: []}]",
         "input_series: [{series: up, values: 0}], alert_rule_test: [{alertname: Down, exp_alerts: [{exp_labels: {alertname: Old}}]}]",
         "alert_rule_test: [{alertname: Unknown}]",

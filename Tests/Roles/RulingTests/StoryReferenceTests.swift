@@ -15,7 +15,8 @@ import Testing
         for story in stories {
             var run = try StoryRun(story)
             for step in story.steps {
-                // From here on Prometheus has forgotten alerts, and we have not: see the next test.
+                // At this step Prometheus forgets its alerts and Engram keeps them, so the comparison ends. The next
+                // test covers these steps.
                 if story.forgets(at: step) { break }
                 try await run.take(step)
             }
@@ -113,20 +114,22 @@ struct Story: Decodable {
     var inputStep: Int64
     var input: [Input]
     var resendDelay: Int64?
-    /// Whether a Prometheus starts, which writes no `ALERTS` at first.
+    /// Whether the story begins with a newly started Prometheus, which writes no `ALERTS` series at first.
     var fresh: Bool?
     var steps: [Step]
     var series: [Series]
 
-    /// The time of the second evaluation, up to which only we write, or -1; in seconds.
+    /// The time in seconds up to which written samples are not compared, because only Engram writes them.
+    ///
+    /// This is the time of the second evaluation if `fresh` is true, and -1 otherwise.
     var silentUntil: Int64 { fresh == true ? steps[1].at : -1 }
 
-    /// Whether Prometheus forgets alerts with a step.
+    /// Whether this step makes Prometheus forget its alerts.
     func forgets(at step: Step) -> Bool {
         step.do == "restart" || step.do == "load" && id == "group-renamed"
     }
 
-    /// For each series its samples, such as `60 1`.
+    /// The samples of each series as text, such as `60 1` for the value 1 at 60 s.
     var expectedSeries: [Labels: [String]] {
         Dictionary(
             uniqueKeysWithValues: series.map { one in
@@ -194,7 +197,7 @@ struct StoryRun {
         return []
     }
 
-    /// Lets rules in other groups keep their alerts.
+    /// Transfers the alerts of rules that have moved to another group.
     private mutating func moveAlerts() {
         let departed = states.flatMap { name, state in
             state.departures(from: groups.first { $0.name == name })
@@ -269,7 +272,9 @@ struct StoryRun {
             + "\(alert.activeAt) \(alert.keepFiringSince ?? -1) \(alert.value)"
     }
 
-    /// Errors of templates have a position in Prometheus.
+    /// Formats annotations for comparison, with each template error reduced to `error`.
+    ///
+    /// The error texts differ, because those of Prometheus include a position.
     private static func text(_ annotations: [String: String]?) -> String {
         (annotations ?? [:]).sorted { $0.key < $1.key }.map { name, value in
             "\(name)=" + (value.hasPrefix("<error expanding template: ") ? "error" : value)

@@ -5,7 +5,7 @@ import Testing
 
 @testable import Ruling
 
-/// Templates that would end a process, keep a core or take gigabytes if nothing stopped them.
+/// Tests templates that would crash the process, occupy a core or allocate gigabytes if there were no limits.
 @Suite(.timeLimit(.minutes(5))) struct TemplateLimitTests {
     /// Leaves a text of 1 MB in `$x`.
     static let large =
@@ -20,7 +20,7 @@ import Testing
         String(repeating: text, count: count)
     }
 
-    /// Labels that only look alike, and a query `many` with a thousand series.
+    /// A context with two label names that look alike but differ in bytes, and a query `many` with 1000 series.
     private static let context = {
         var context = TemplateContext(
             labels: ["caf\u{E9}": "1", "cafe\u{301}": "2", "job": "a", "just": "b"],
@@ -142,7 +142,7 @@ import Testing
         #expect(result.hasPrefix("pod-0 1,pod-1 1,pod-10 1,") && result.hasSuffix("pod-999 1,"))
     }
 
-    /// Finding the borders of characters in them, or comparing them as strings, takes quadratic time.
+    /// For these texts, finding character boundaries or comparing them as `String` values takes quadratic time.
     @Test(arguments: ["\u{301}\u{316}", "\u{1F1E9}"])
     func `functions end for texts that are hard to split into characters`(part: String) throws {
         let text = "`a" + Self.repeated(part, Effort.quick(3000, thorough: 30_000)) + "`"

@@ -47,7 +47,7 @@ import Testing
         }
     }
 
-    /// What a message says after position and function, which is the part that we give too.
+    /// Returns the text after the last "error calling ", which is the part that Engram's messages contain too.
     private func reason(in error: String) -> String? {
         guard let call = error.ranges(of: "error calling ").last else { return nil }
         return String(error[call.upperBound...])

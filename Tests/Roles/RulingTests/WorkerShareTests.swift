@@ -8,7 +8,7 @@ import Testing
         Lease(tenant: RuleLeases.tenant, name: RuleLeases.prefix + name, epoch: epoch)
     }
 
-    /// A worker with the first partitions, and all leases in the store.
+    /// Returns a worker that holds the first `own` partitions, and the list of all leases in the store.
     private func worker(
         own: Int,
         others: Int = 0,
@@ -28,7 +28,7 @@ import Testing
         (own: 64, others: 1, free: 0, acquired: 0, released: 32),
         (own: 0, others: 1, free: 0, acquired: 0, released: 0),
         (own: 0, others: 1, free: 32, acquired: 32, released: 0),
-        // It has died.
+        // The other worker has died.
         (own: 32, others: 0, free: 32, acquired: 32, released: 0),
         (own: 22, others: 2, free: 0, acquired: 0, released: 0),
         (own: 21, others: 2, free: 2, acquired: 1, released: 0),
@@ -62,7 +62,7 @@ import Testing
         )
         #expect(!worker.mayBegin(partition, at: end - 5000))
         #expect(!worker.mayWrite(partition, at: end - 5000))
-        // The store was away for everybody, so the worker goes on.
+        // The store was unavailable to all workers, so no other worker has taken the leases, and this one continues.
         #expect(worker.renewed(all, asked: 200_000).isEmpty)
         #expect(worker.mayBegin(partition, at: 200_000))
     }

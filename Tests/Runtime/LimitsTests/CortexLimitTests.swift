@@ -320,11 +320,11 @@ import Testing
         )
         #expect(second.limits.mapValues(\.maxSeries) == ["a": 1, "b": 3])
         #expect(second.mistakes?.description.contains("2 mistakes") == true)
-        // Nothing else has changed: the whole file is refused, as there is nothing to put in force.
+        // The only change in this file is an invalid value. There is nothing to apply, so the whole file is refused.
         #expect(throws: ConfigurationError.self) {
             try read("overrides: {a: {maxSeries: two}, b: {maxSeries: 3}}", after: second)
         }
-        // What operators may set for others is all or nothing.
+        // A mistake in `hardLimits` makes the whole file invalid, although the change for `b` is valid.
         #expect(throws: ConfigurationError.self) {
             try read("overrides: {b: {maxSeries: 5}}\nhardLimits: {maxSeries: x}", after: second)
         }

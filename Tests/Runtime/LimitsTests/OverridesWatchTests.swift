@@ -82,7 +82,7 @@ import Testing
             #expect(fixture.metric(Self.failed) == 0)
             #expect(fixture.metric(Self.succeeded) == 1_700_000_000)
 
-            // The same size, and perhaps the same modification time.
+            // The new file has the same size as the old one, and perhaps the same modification time.
             try fixture.write("overrides: {a: {lateWindow: 2h}}\n")
             try await fixture.clock.advanceLoop(by: .seconds(9))
             #expect(fixture.windows.isEmpty, "not before the interval is over")

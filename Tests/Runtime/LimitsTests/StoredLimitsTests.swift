@@ -67,7 +67,7 @@ import Testing
         #expect(process.rate(blue) == 21)
         #expect(process.store.asked == [0, first + 1, second])
 
-        // With another file, stored limits still take precedence.
+        // Stored limits still take precedence after the overrides file has changed.
         process.limits.apply(try Process.read("overrides: {red: {ingestionRate: 8}}"))
         #expect(process.rate(red) == 10)
         #expect(process.limits.table.limits(for: red).maxSeries == 0)
@@ -106,7 +106,8 @@ import Testing
         await process.stored.poll()
         #expect(process.rate(blue) == 20)
         #expect(process.limits.retention(of: blue)?.period == Int64(2 * 86_400_000))
-        // An unknown limit may ask for a longer retention.
+        // The stored document has a limit that this version does not know. That limit might ask for a longer retention,
+        // so `retention(of:)` returns nil.
         process.store.setAway(false)
         _ = process.store.add(blue, #"{"ingestion_rate":21,"retention_of_tomorrow":1}"#)
         await process.stored.poll()
@@ -265,7 +266,7 @@ private final class MemoryOverrides: OverridesStore {
         set { state.withLock { $0.rows = newValue } }
     }
 
-    /// The versions after which changes were read.
+    /// The `changedAfter` argument of each successful read, in order.
     var asked: [Int64] { state.withLock { $0.asked } }
 
     func setAway(_ isAway: Bool) { state.withLock { $0.isAway = isAway } }

@@ -163,7 +163,7 @@ import Testing
         #expect(try TenantOverridesTests.read(yaml).limits == overrides.limits)
         #expect(try TenantOverridesTests.read(yaml).policy == overrides.policy)
 
-        // With another file, stored limits stay, and are checked again.
+        // When the overrides file changes, the stored limits are kept and validated against the new file.
         var later = try TenantOverridesTests.read("overrides: {b: {ingestionRate: 3}}")
         later.takeStored(of: overrides)
         #expect(later.limits(of: "a")?.ingestionRate == 2000)

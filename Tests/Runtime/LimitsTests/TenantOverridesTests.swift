@@ -141,7 +141,7 @@ import Testing
     private static let tenant = "expected 1 to 150 letters, digits and characters of !-_.*'()"
     private static let limits = LimitKey.all.map(\.name).joined(separator: ", ")
 
-    /// Files with a mistake; the two parts of the message: the place, and what is accepted there.
+    /// Invalid files, each with the two parts of its error message: where the mistake is, and what is accepted there.
     private static let mistakes: [(String, String, String)] = [
         (
             "overrides:\n  a:\n    lateWindow: 11y\n",
@@ -326,7 +326,7 @@ import Testing
         #expect(own.map(\.name) == ["out_of_order_time_window", "promql_features"])
         #expect(own.map(\.value) == [.text("2d"), .list(["promql-duration-expr"])])
         #expect(overrides.values(of: "b", onlyOverrides: true).isEmpty)
-        // A querier does not know the defaults of distributors.
+        // The list lacks the limits that only distributors use, because a querier does not know their defaults.
         let all = overrides.values(of: "b", onlyOverrides: false)
         #expect(
             all.map(\.name) == [

@@ -105,7 +105,6 @@ import Testing
         extendLifetime((large, file))
     }
 
-    /// Each letter stands for the large and the small tenant: `.` may do everything, `l` no large work, `w` not write.
     @Test func `several threads can grow the only write beyond its limit`() async throws {
         let ledger = MemoryLedger()
         ledger.setLimit(100, for: .writes)
@@ -124,6 +123,9 @@ import Testing
         #expect(claim.size == 80_000 && ledger.size(of: .writes) == 80_000)
     }
 
+    /// The two letters of `expected` describe the large tenant and the small tenant.
+    ///
+    /// `.` means that nothing is refused, `l` that large work is refused, and `w` that writes are refused.
     @Test(arguments: [(79, ".."), (80, "l."), (90, "wl"), (95, "ww")])
     func `near the limit of the process, the tenant that holds most gives way first`(
         percent: Int,

@@ -17,7 +17,7 @@ import Testing
         Scheduler(cores: cores, maximumParked: 20, use: TenantUse())
     }
 
-    /// Computes until the flag is set, and gives way like an evaluation.
+    /// Keeps a thread busy until the flag is set, and calls `giveWay()` all the time, as an evaluation would.
     private func compute(_ query: ScheduledQuery, until flag: Flag) async throws {
         try await query.run(on: threads, size: .max) {
             while !flag.isSet { query.giveWay() }
@@ -197,7 +197,9 @@ import Testing
     }
 }
 
-/// Runs work at once and never releases it, like a thread that is suspended just after it has finished.
+/// A pool that runs each closure at once, but keeps a reference to it forever.
+///
+/// This simulates a thread that is suspended after it has finished the work and before it releases the closure.
 private final class KeepingPool: WorkerPool {
     private let kept = Mutex<[@Sendable (Bool) -> Void]>([])
 
@@ -221,7 +223,7 @@ final class Flag: Sendable {
     func set() { value.store(true, ordering: .relaxed) }
 }
 
-/// How many threads are inside at the same time.
+/// Counts the threads that are between `enter()` and `leave()` at the same time.
 private final class Counts: Sendable {
     private let state = Mutex((inside: 0, most: 0, total: 0))
 

@@ -9,7 +9,7 @@ import Testing
     private let b = TenantID.known("b")
     private let c = TenantID.known("c")
 
-    /// Lets everything run that may, and ends nothing.
+    /// Starts all work that the limit allows, without finishing any, and returns it in the order of starting.
     private func start(
         _ queue: inout TenantQueue<String>,
         limit: Int = .max,

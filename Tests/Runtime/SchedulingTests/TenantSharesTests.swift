@@ -55,7 +55,8 @@ import Testing
             Int.random(in: 1...(1 << Int.random(in: 1...11, using: &random)), using: &random)
         }
         let weights = amounts.map { _ in Int.random(in: 1...3, using: &random) }
-        // The highest level at which all fit, if the first tenant takes all that it may.
+        // Finds the highest `level` at which the total stays within the limit. The first tenant takes `level` times its
+        // weight. Each other tenant takes its amount, capped at `level` times its own weight.
         let level = (0...2000).last { level in
             zip(amounts, weights).dropFirst().reduce(level * weights[0]) {
                 $0 + min($1.0, level * $1.1)

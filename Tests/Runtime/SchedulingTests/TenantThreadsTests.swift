@@ -33,7 +33,7 @@ import Testing
                 }
             }
             try await eventually { begun.isSet }
-            // If this waited for the others, it would never end.
+            // The tasks of `flood` end only after this work has run, so the test hangs if this work waits for them.
             await withTaskExecutorPreference(threads.executor(of: small)) {
                 for _ in 0..<10 { isOver.signal() }
             }
@@ -80,7 +80,7 @@ import Testing
     }
 }
 
-/// How many tasks are inside at the same time.
+/// Counts the tasks that are between `enter()` and `leave()` at the same time.
 private final class Counts: Sendable {
     private let state = Mutex((inside: 0, most: 0, total: 0))
 

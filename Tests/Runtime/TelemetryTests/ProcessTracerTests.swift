@@ -111,7 +111,7 @@ import Tracing
         let sampled = Self.headers(sampled: true)
         let count = (0..<1000).count { _ in tracer.request("POST", of: "a", headers: sampled) != nil
         }
-        // One in each second that the loop takes.
+        // The rate limit admits one trace per second, so the count depends on how long the loop takes.
         #expect((1..<100).contains(count))
         #expect(tracer.losses.takeUnreported().map(\.count) == [1000 - count])
         #expect(tracer.request("POST", of: "b", headers: sampled) != nil)

@@ -94,7 +94,7 @@ import Testing
         let count = read(ends[0], &bytes, bytes.count)
         close(ends[0])
         #expect(String(decoding: bytes.prefix(max(0, count)), as: UTF8.self) == line)
-        // With a closed file, only the line is lost.
+        // Writing to an invalid file descriptor loses the line, but must not crash or hang.
         StandardError.write(line, to: -1)
     }
 

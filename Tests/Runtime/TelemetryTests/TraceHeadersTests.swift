@@ -7,7 +7,8 @@ import Testing
     private static let short = "8448eb211c80319c"
     private static let span = "b7ad6b7169203331"
 
-    /// - Parameter lines: `name: value`, with `T`, `H` and `S` for a trace, half of one and a span.
+    /// - Parameter lines: Headers as `name: value`. In a value, `T` stands for a trace ID, `H` for its lower half,
+    ///   and `S` for a span ID.
     private static func caller(_ lines: [String]) -> CallerTrace? {
         var headers = TraceHeaders()
         for line in lines {

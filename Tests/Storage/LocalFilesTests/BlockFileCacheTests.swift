@@ -241,7 +241,7 @@ import Testing
         Array(Self.noise.dropFirst(Int(number) + range.lowerBound).prefix(range.count))
     }
 
-    /// Each block has these bytes, from another offset on.
+    /// Random bytes for the contents of all blocks; each block begins at a different offset in them.
     private static let noise: [UInt8] = {
         var random = SeededGenerator(seed: 1)
         return random.bytes(count: 1 << 20)

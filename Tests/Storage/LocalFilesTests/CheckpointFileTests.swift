@@ -17,7 +17,7 @@ import Testing
         try await log.store(1)
         try Self.write(Self.records.suffix(3), to: log)
         let size = try Self.write(Self.records, to: log)
-        // Is never finished.
+        // This third checkpoint is never finished, so it must not be read.
         let unfinished = try #require(try log.beginCheckpoint(from: log.end))
         try unfinished.append([1])
         log.close()
@@ -76,7 +76,7 @@ import Testing
         try await eventually {
             try Self.checkpoints(in: directory).allSatisfy { $0.hasSuffix(".new") }
         }
-        // Its segment was deleted while it was written.
+        // The segment of the checkpoint `late` was deleted in the meantime, so finishing it must leave no file.
         _ = try late.finish()
         #expect(try Self.checkpoints(in: directory).isEmpty)
     }
@@ -90,7 +90,8 @@ import Testing
         where name.hasSuffix(".wal") {
             try FileManager.default.removeItem(atPath: directory.path + "/" + name)
         }
-        // The first one gets the number of the lost segment.
+        // The first restart creates a segment with the number of the lost one. The second restart finds that segment,
+        // and must still not read the old checkpoint.
         for _ in 0..<2 {
             let next = try FileLog(directory: directory.path)
             defer { next.close() }

@@ -82,7 +82,8 @@ import WriteAheadLog
         let syncs = Counter()
         var calls = LogFileCalls.posix
         calls.sync = { file in
-            // A call that does not wait returns before the sync is counted.
+            // The sync is slowed down, and counted only when it ends. If `waitUntilDurable` did not wait for it, the
+            // count would still be unchanged at the check below.
             defer { syncs.next() }
             for _ in 0..<100 { sched_yield() }
             return LogFileCalls.posix.sync(file)

@@ -165,7 +165,7 @@ import WriteAheadLog
         #expect(ids == Array(1..<10))
         #expect(report.damaged.map(\.damage.reason) == [.checksumMismatch])
         #expect(report.damaged.first?.description.hasPrefix("segment 1, ") == true)
-        // An interrupted write.
+        // Simulates an interrupted write by cutting off the last three bytes of the last record.
         let size = SegmentHeader.size + 10 * (bytes.count > 0 ? recordSize : 0)
         try bytes.prefix(size - 3).write(to: file)
         let torn = try copy.replay()

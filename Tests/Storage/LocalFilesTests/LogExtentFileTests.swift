@@ -7,7 +7,9 @@ import WriteAheadLog
 @testable import LocalFiles
 @testable import StorageFixtures
 
-/// A replay reports the loss of synced records at the ends of a segment or a log, and nothing else.
+/// Checks that a replay reports synced records that are missing at the end of a segment or at either end of the log.
+///
+/// Nothing else may be reported as lost.
 @Suite struct LogExtentFileTests {
     private static let fullSize = SegmentHeader.size + 3 * recordSize
 

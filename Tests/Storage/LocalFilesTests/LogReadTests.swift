@@ -10,7 +10,7 @@ import WriteAheadLog
 @testable import LocalFiles
 @testable import StorageFixtures
 
-/// Reads an old log with missing segments and disk errors, and passes records to several threads.
+/// Tests the replay of a log: missing segments, disk errors, and passing records to several threads.
 @Suite struct LogReadTests {
     @Test func `a missing segment is reported and the others are read`() async throws {
         let directory = try ScratchDirectory()
@@ -117,7 +117,8 @@ import WriteAheadLog
         let directory = try ScratchDirectory()
         let log = try FileLog(directory: directory.path, segmentSize: 10_000)
         let record = [UInt8](repeating: 1, count: 984)
-        // Three records of definitions, then samples: at most 24 records of 1000 bytes may wait.
+        // The first three records hold 3000 bytes of definitions, so the segment may grow to 24,000 bytes. That is
+        // enough for the segment header and 23 records of 1000 bytes.
         for number in 0..<24 {
             let ticket = log.append(
                 record,

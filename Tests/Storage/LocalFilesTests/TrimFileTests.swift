@@ -8,7 +8,7 @@ import Testing
 @testable import StorageFixtures
 
 @Suite struct TrimFileTests {
-    /// Leaves a log with the segments 1 to 5, in which the work was done.
+    /// Creates a log with the segments 1 to 5, runs `work` on it, and closes it.
     private func write(
         in directory: ScratchDirectory,
         _ work: (FileLog) throws -> Void
@@ -69,7 +69,7 @@ import Testing
         for name in try names(in: directory, ending: ".wal").dropFirst(left) {
             try FileManager.default.removeItem(atPath: directory.path + "/" + name)
         }
-        // With this file, the numbers of the newest segments would not be used again.
+        // The file `extent` is removed too, because it would keep the log from reusing the numbers of lost segments.
         try FileManager.default.removeItem(atPath: directory.path + "/extent")
         let next = UInt64(left + 1)
         // Each start adds a segment.

@@ -102,7 +102,8 @@ struct PartitionTests {
                 )
             }
             try await remove(10..<40)
-            // A copy begins, and rows before and after its last one change before it ends.
+            // These two steps begin to copy the partition. Before the copy ends, the test changes rows both before and
+            // after the last row that was copied.
             for _ in 0..<2 {
                 #expect(try database.query("select shrink_block_pages(false)") == "t")
             }

@@ -8,7 +8,7 @@ import Testing
 
 @testable import StorageFixtures
 
-/// `deploy/postgres/restore-deleted` on blocks that a deletion emptied.
+/// Tests the script `deploy/postgres/restore-deleted` on blocks whose samples a deletion has removed.
 @Suite(.disabled(if: TestDatabase.isMissing, TestDatabase.skipReason))
 struct RestoreDeletedTests {
     private static let script = Checkout.file("deploy/postgres/restore-deleted").path
@@ -16,7 +16,7 @@ struct RestoreDeletedTests {
     private static let old = block(number: 1)
     private static let rewritten = block(number: 2)
 
-    /// A block of a week in 2015, whose partition goes with it.
+    /// Returns a block in a week of 2015, whose partition can be dropped once its blocks are removed.
     private static func block(number: UInt64) -> NewBlock {
         let record = BlockRecord(
             tenant: .anonymous,
@@ -60,7 +60,7 @@ struct RestoreDeletedTests {
         )
     }
 
-    /// IDs of the live blocks by their last number, and the first byte of each.
+    /// Returns the first byte of each live block, keyed by the low half of the block's ID.
     private func live(in store: PostgresStore) async throws -> [UInt64: UInt8] {
         var found: [UInt64: UInt8] = [:]
         for record in try await store.blocks(of: .anonymous, overlapping: .all) {

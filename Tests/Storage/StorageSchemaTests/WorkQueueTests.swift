@@ -5,7 +5,7 @@ import Testing
 @testable import StorageSchema
 
 @Suite struct WorkQueueTests {
-    /// What became of pieces of work, in order.
+    /// Records the outcome of each job, in order.
     private final class Record: Sendable {
         let lines = Mutex<[String]>([])
 

@@ -129,7 +129,7 @@ import Testing
             let gone = [block(1).record, block(2).record, block(3).record]
             try await store.replace(gone, with: [], under: lease, grace: .zero)
             var removed = RemovedBlocks()
-            // The clock of the store has to pass the millisecond.
+            // Even a grace period of zero ends only when the store's clock reaches the next millisecond, so retry.
             for _ in 0..<1000 where removed.count < 3 {
                 let more = try await store.removeRetiredBlocks(of: red, limit: 2)
                 #expect(more.count <= 2)

@@ -33,7 +33,7 @@ import Testing
             let block = SampleBlocks.block(tenant: red)
             let isNew = try await store.publish(block)
             #expect(isNew)
-            // Another time, level and body under the same name: the first one stays.
+            // This block has the same ID but a different time range, level and body. The store keeps the first block.
             var other = SampleBlocks.block(
                 tenant: red,
                 range: TimeRange(start: 1 << 40, end: 1 << 41),

@@ -7,7 +7,7 @@ import StorageSchema
 import TestSupport
 import Testing
 
-/// What is kept of the catalog in memory is never older than the file.
+/// Checks that the catalog data that is cached in memory is never older than the database file.
 @Suite struct CatalogTests {
     private static let day: Int64 = 86_400_000
 

@@ -46,7 +46,7 @@ import Testing
             #expect(times[0] == 0 && times[1] > 0 && times[2] > times[1])
             #expect(try await store.allLosses().isEmpty)
 
-            // This import was in a former term, whose commits are lost.
+            // `lost` is the time of an import that the database does not know, as if it was lost with an earlier term.
             let lost = times[1] - 1000
             #expect(try await store.checkImports(known: lost) == times[2])
             let loss = try #require(try await store.unacknowledgedLosses().first)
@@ -55,7 +55,7 @@ import Testing
                     && loss.affects(.anonymous, in: TimeRange(start: 0, end: 1))
             )
             #expect(try await store.acknowledge(loss: loss.number))
-            // Another ingester returns after the acknowledgement.
+            // After the acknowledgement, another ingester reports the same lost import.
             #expect(try await store.checkImports(known: lost) == times[2])
             #expect(try await store.unacknowledgedLosses().isEmpty)
         }
@@ -80,7 +80,7 @@ import Testing
             try await store.record(loss(10, 30))
             let first = try await store.unacknowledgedLosses()[0]
             #expect(try await store.acknowledge(loss: first.number))
-            // A failover has lost the row of this later loss.
+            // `copy` stands for a later loss whose row the database has lost in a failover.
             var copy = loss(12, 25)
             copy.number = first.number + 1
             for known in [first, copy, copy] { try await store.record(known) }

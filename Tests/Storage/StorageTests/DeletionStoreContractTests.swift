@@ -43,7 +43,7 @@ import Testing
                     == [.stored]
             )
             try await store.advance(first, to: .done)
-            // A late worker does not bring it back.
+            // A late worker cannot move the processed deletion back to an earlier phase.
             try await store.advance(first, to: .stored)
             try await store.advance(second, to: .done)
             #expect(try await store.deletionsInForce(of: red, overlapping: .all).isEmpty)
@@ -116,7 +116,7 @@ import Testing
             #expect(try await store.deletionsInForce(of: blue, overlapping: .all).isEmpty)
             let blocks = try await store.blocks(of: red, overlapping: .all)
             #expect(blocks.map(\.deletionsSeen) == [early.number])
-            // The deletion is not processed before the block was rewritten.
+            // The deletion cannot be marked as processed until the block has been rewritten.
             #expect(try await store.advance(late, to: .done) == false)
             let held = try await store.acquireLease(
                 "deletions",
@@ -216,12 +216,14 @@ import Testing
                 try await store.deletions(of: red, overlapping: .all).map(\.phase)
             }
             let first = try await store.order(["up"], of: red, in: range)
-            // While ingesters may have deleted samples, a repeated flush is only a repetition.
+            // While the deletion is pending, ingesters may still hold samples that it deletes. A repeated flush is then
+            // an ordinary duplicate, and changes nothing.
             #expect(try await store.publish(block) == false)
             try await store.advance(first, to: .stored)
             var again = block
             again.deletionsSeen = first.number
-            // The block must be rewritten again, so a worker that has begun has to start again.
+            // The store now refuses the repeated flush until the ingester has seen the deletion. Accepting `again`
+            // updates the block, so a worker that has begun to rewrite the old record fails and has to start over.
             await #expect(throws: StoreError.deleted(block.record.id, newest: first.number)) {
                 try await store.publish(block)
             }
@@ -282,7 +284,7 @@ import Testing
             #expect(
                 try await latest(TimeRange(start: 150, end: 250)) == orders[1...2].map(\.number)
             )
-            // The newest processed deletion, or a newer one.
+            // The result must end with the newest processed deletion that overlaps the range, or with a newer one.
             let old = try await store.latestDeletions(
                 of: red,
                 overlapping: TimeRange(start: 0, end: 100)
@@ -330,7 +332,7 @@ import Testing
             let blocks = try await store.blocks(of: red, overlapping: .all)
             #expect(blocks.map(\.id) == [block.record.id])
             #expect(blocks.map(\.deletionsSeen) == [deletion.number])
-            // One that a merge has replaced meanwhile does not come back.
+            // If a merge has replaced the block in the meantime, `keep` must not make it live again.
             try await store.stage(merged, under: lease)
             try await store.replace(
                 blocks,

@@ -29,7 +29,7 @@ import Testing
             let timeout = Duration.milliseconds(1)
             while try await store.distributorCount(timeout: timeout) > 0 {}
             #expect(try await store.beat(distributor: "a", timeout: timeout) == 1)
-            // Its row was removed, not only ignored.
+            // The row of `silent` was removed, not just ignored: it is not counted even with a long timeout.
             #expect(try await store.beat(distributor: "a", timeout: .seconds(600)) == 1)
             #expect(try await store.beat(distributor: "silent", timeout: .seconds(600)) == 2)
         }
@@ -41,7 +41,7 @@ import Testing
             try await withThrowingTaskGroup(of: Void.self) { group in
                 for number in 0..<8 {
                     group.addTask {
-                        // With a timeout of zero, each one tries to remove all others.
+                        // With a timeout of zero, each heartbeat tries to remove the rows of all other distributors.
                         _ = try await store.beat(distributor: "d\(number)", timeout: .zero)
                         _ = try await store.beat(distributor: "d\(number)", timeout: .seconds(600))
                     }

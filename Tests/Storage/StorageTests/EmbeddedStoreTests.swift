@@ -90,7 +90,7 @@ import Testing
         try await withFile { path in
             let store = try EmbeddedStore(path: path)
             try await store.migrate()
-            // Its work ends only after the store was told to close.
+            // The transaction of `first` ends only after `close()` has been called on the store.
             let (closing, close) = AsyncStream.makeStream(of: Void.self)
             let mayEnd = DispatchSemaphore(value: 0)
             let first = Task {

@@ -93,7 +93,7 @@ import Testing
     func `a move changes nothing after something has come between`(kind: StoreKind) async throws {
         try await kind.withStore { store async throws in
             let catalog = store.objectCatalog
-            // Another bucket first, while no block has moved.
+            // The case `.anotherBucket` runs first, because it needs a store in which no block has moved yet.
             for (number, event) in ([.anotherBucket] + Interference.allCases).enumerated()
             where number == 0 || event != .anotherBucket {
                 let block = try await publish(UInt64(number + 1), in: store)
@@ -215,7 +215,7 @@ import Testing
                 "update released_objects set state = 'retired', released_at = \(.ago(Self.hour * 2))",
                 store
             )
-            // The sweep "2" ends before it has written its name.
+            // Sweep "2" ends before it has written its name to the bucket, so sweep "3" still finds the name "1" there.
             for (sweep, found, isKnown) in [("2", "1", true), ("3", "1", true), ("4", "x", false)] {
                 #expect(
                     try await catalog.beginSweep(sweep, found: found, isOwner: true) == !isKnown

@@ -108,7 +108,8 @@ import Testing
             current.state = between
             try await store.heartbeat(current)
             let row = try await store.register(member(tokens: [1]))
-            // `placedAge` is read after `registeredAge`, so it is smaller only if the member gave up its place.
+            // The store reads the clock for `placedAge` after it does for `registeredAge`. So `placedAge` is smaller
+            // only if the member has been ineligible for tenant shards since it first registered.
             let (placed, registered) = (
                 try #require(row.placedAge), try #require(row.registeredAge)
             )
@@ -129,7 +130,8 @@ import Testing
                 try await store.heartbeat(row)
                 return row
             }
-            /// The members whose zone is older than their row, and those whose zone is younger.
+            /// Returns two lists: the members whose `zoneAge` exceeds their `registeredAge`, and those for which it is
+            /// less.
             func compare() async throws -> [[String]] {
                 // SQLite reads its clock again for each row, so only the ages of one row are compared.
                 let rows = try await store.members().map {
@@ -188,7 +190,7 @@ import Testing
             #expect(try await store.members().map(\.unstoredAge) == [nil])
             current.unstoredAge = 1
             try await store.heartbeat(current)
-            // A process that takes the identity has not reported it yet.
+            // A new process that registers under the same name has not reported an `unstoredAge` yet.
             #expect(try await store.register(member()).unstoredAge == nil)
             current.unstoredAge = 5000
             #expect(try await store.register(current).unstoredAge ?? 0 >= 4999)
@@ -260,13 +262,15 @@ import Testing
             try await store.advance(before, to: .stored)
             let waiting = try await order(blue)
             try await store.unregister(member)
-            // The call is repeated, as after a lost response. The recorded deletion stays.
+            // `unregister` is repeated, as after a lost response. The deletion number that the first call recorded
+            // stays.
             let without = try await order(red)
             try await store.advance(without, to: .done)
             try await store.unregister(member)
             member = try await store.register(self.member())
             #expect(member.deletionsSeen == before.number)
-            // After a crash before the flush, the next process gets the same number, even after another departure.
+            // If the member crashes before its flush, the next process gets the same `deletionsSeen`. That holds even
+            // if the member leaves the ring again in between.
             try await store.heartbeat(member)
             member = try await store.register(self.member())
             #expect(member.deletionsSeen == before.number)
@@ -277,8 +281,8 @@ import Testing
             try await store.heartbeat(member)
             #expect(try await store.register(self.member()).deletionsSeen == nil)
 
-            // All deletions from the first pending one on count as missed, because others may process it without
-            // knowing of its return.
+            // The deletion `waiting` is still pending when the member leaves. It and all later deletions count as
+            // missed, because it may be processed by others that do not know that the member has returned.
             member = try await store.register(self.member())
             try await store.unregister(member)
             member = try await store.register(self.member())
@@ -317,7 +321,8 @@ import Testing
             }
             for number: UInt32 in 0..<12 {
                 let name = "ingester-\(number % 5)"
-                // It registers without tokens, is read, and then gets tokens, as an ingester does that joins.
+                // Like a joining ingester, the member registers without tokens and gets them later. `check` reads the
+                // ring in between.
                 var joining = member(name)
                 joining.state = .pending
                 joining = try await store.register(joining)

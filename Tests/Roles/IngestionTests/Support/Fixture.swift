@@ -36,7 +36,7 @@ struct Fixture {
     /// - Parameters:
     ///   - limits: The limits by tenant; by default those of the settings.
     ///   - life: The state of the ingester; nil keeps its first state.
-    ///   - share: The series that it stores before its replicas.
+    ///   - share: The series that the ingester stores before the other replicas do.
     init(
         log: MemoryLog = MemoryLog(),
         store: MemoryBlockStore = MemoryBlockStore(),
@@ -89,7 +89,7 @@ extension WriteBatch {
         var labels: Labels
         var samples: [(Int64, Double)]
         var hasKey = true
-        /// The key to send instead of that of the labels.
+        /// If set, this series key is sent instead of the key that is computed from the labels.
         var key: [UInt8]?
     }
 

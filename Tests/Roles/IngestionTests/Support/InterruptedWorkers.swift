@@ -1,7 +1,7 @@
 import ClusterInterface
 import Synchronization
 
-/// Runs work on the calling task, and something else before it.
+/// A worker pool that first calls the closure given to `interrupt`, and then runs the work on the calling task.
 final class InterruptedWorkers: WorkerPool {
     private let interruption = Mutex<(@Sendable () async throws -> Void)?>(nil)
 

@@ -4,7 +4,7 @@ import Synchronization
 
 /// All changes that an ingester has made to its log and store, in order.
 ///
-/// A crash keeps the first ones.
+/// Tests simulate a crash by keeping only a prefix of the events.
 final class Journal: Sendable {
     enum Event {
         case appended([UInt8], segment: UInt64)

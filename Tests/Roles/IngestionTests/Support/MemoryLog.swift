@@ -18,7 +18,7 @@ final class MemoryLog: SampleLog {
         var failure: Failed?
         /// Whether a restart fails too.
         var isBrokenForGood = false
-        /// Rotates once, between the encoding of a record and its append.
+        /// Whether the next append starts a new segment first, as if the log had rotated after the record was encoded.
         var rotatesUnderway = false
         var waiting: [CheckedContinuation<Void, any Error>] = []
         var onRoomAsked: (@Sendable () -> Void)?
@@ -40,7 +40,7 @@ final class MemoryLog: SampleLog {
 
     var waitingCount: Int { state.withLock { $0.waiting.count } }
 
-    /// Makes records not durable until ``release()``.
+    /// Keeps records from becoming durable until ``release()`` is called.
     func hold() { state.withLock { $0.isHeld = true } }
 
     func release() {
@@ -67,7 +67,7 @@ final class MemoryLog: SampleLog {
 
     func rotateUnderway() { state.withLock { $0.rotatesUnderway = true } }
 
-    /// Called once, when a write checks whether there is room.
+    /// Sets an action that runs once, the next time a write checks whether the log has room.
     func whenRoomIsAsked(_ action: @escaping @Sendable () -> Void) {
         state.withLock { $0.onRoomAsked = action }
     }
@@ -144,7 +144,7 @@ final class MemoryLog: SampleLog {
         }
     }
 
-    /// An offset is the number of records before it in the segment.
+    /// The position of the next record; offsets in this log count records, not bytes.
     var end: LogPosition {
         state.withLock { LogPosition(segment: $0.segment, offset: $0.recordsInSegment) }
     }

@@ -5,8 +5,9 @@ import Synchronization
 import TestSupport
 import Testing
 
-/// Random writes and flushes of two tenants with the same series, and the samples that must exist after each event of
-/// the journal.
+/// Performs random writes and flushes for two tenants whose series have the same labels.
+///
+/// It also tracks which samples must exist after each event of the journal.
 struct RandomRun {
     static let tenants = [TenantID.anonymous, SampleTenant.other]
 
@@ -46,21 +47,21 @@ struct RandomRun {
             case 2: _ = await fixture.ingester.flushAll()
             case 3...5: _ = await fixture.ingester.flushDue()
             case 6: if !isCheckpointing { try await checkpoint(fixture) }
-            // This fails if the store does, and during a replay.
+            // This call fails if the store fails or if the ingester is replaying its log, so errors are ignored.
             case 7: try? await fixture.ingester.storeSamples(of: Self.tenants[pick(below: 2)])
             default: try await write(to: fixture)
             }
         }
     }
 
-    /// Removes everything that a crash has lost.
+    /// Forgets the samples that are lost in a crash after the first `events` events of the journal.
     mutating func restart(at events: Int) {
         accepted.removeAll { $0.events > events }
         known = expected(after: events)
         introduced = []
     }
 
-    /// The samples whose record is among the first events.
+    /// The samples that were logged within the first `events` events of the journal.
     func expected(after events: Int) -> SampleSet {
         var result = SampleSet()
         for sample in accepted where sample.events <= events {
@@ -74,10 +75,13 @@ struct RandomRun {
         return result
     }
 
-    /// Writes a checkpoint if one is due, and takes further steps between a tenant's first record and its series.
+    /// Writes a checkpoint if one is due, and interrupts it with further random steps.
+    ///
+    /// The steps run after the checkpoint has begun to copy a tenant, and before it copies that tenant's series.
     private mutating func checkpoint(_ fixture: Fixture) async throws {
         isCheckpointing = true
-        // Flushes may interrupt the copy of a tenant only twice.
+        // A flush invalidates the copy of a tenant, and the ingester makes only three attempts. So the checkpoint is
+        // interrupted at most twice.
         let state = Mutex((run: self, interruptions: 2))
         @Sendable func interrupt() async throws {
             var (run, left) = state.withLock { $0 }
@@ -156,7 +160,9 @@ struct RandomRun {
 }
 
 extension WriteBatch {
-    /// The same batch with every third time's sample as a histogram, and another third with start timestamps.
+    /// A copy of the batch with three kinds of samples, chosen by the timestamp modulo 3.
+    ///
+    /// The kinds are histograms, floats with a start timestamp, and floats without one.
     fileprivate var ofAllKinds: WriteBatch {
         var batch = self
         batch.sampleEnds = []

@@ -2,7 +2,7 @@ import ClusterInterface
 import Ingestion
 import WriteAheadLog
 
-/// What happens at the start of a process that has crashed.
+/// The steps by which a new process recovers after a crash.
 extension Fixture {
     /// A new process with the log and the store that these events have left; it has not read the log yet.
     static func restarted(

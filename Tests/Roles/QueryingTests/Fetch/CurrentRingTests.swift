@@ -7,7 +7,7 @@ import Testing
 
 @testable import Querying
 
-/// No kind of read asks a copy of the ring that lacks ingesters.
+/// Checks that every kind of read waits for an outdated copy of the ring to be refreshed, and so misses no ingester.
 @Suite struct CurrentRingTests {
     enum Read: CaseIterable {
         case samples, count, series, labelNames, labelValues, exemplars, metadata

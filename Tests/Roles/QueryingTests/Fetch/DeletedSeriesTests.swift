@@ -6,7 +6,7 @@ import Testing
 
 @testable import Querying
 
-/// Lists under deletions, compared with the samples that are left.
+/// Checks that lists of series and label values match the samples that remain after deletions.
 @Suite struct DeletedSeriesTests {
     private let tenant = TenantID.anonymous
 
@@ -29,7 +29,8 @@ import Testing
                 end: .random(in: 400..<600, using: &random)
             )
             let one = series(pod, times)
-            // A processed deletion concerns only the block of an ingester that was away.
+            // A processed deletion applies only to blocks from an ingester that was away during the deletion. So in
+            // that phase all series go into the block, which has index 2.
             places[phase == .done ? 2 : .random(in: 0...2, using: &random)].append(one)
             deletions.append(deletion(pod, range, phase))
             if !times.allSatisfy(range.contains) { left.append(one.labels) }

@@ -260,7 +260,7 @@ import Testing
         #expect(try await fetcher.samples(all).all.map(\.samples.timestamps) == [[1]])
         #expect(try await fetcher.labelNames(all) == ["__name__", "pod"])
         #expect(Set(calls.all).isDisjoint(with: ["d", "e"]))
-        // Two missing ingesters of the tenant are too many.
+        // In this shard `c` fails and `x` is missing, but only one unavailable ingester is tolerated.
         directory.shards = [tenant: ["a", "c", "x"]]
         let error = await #expect(throws: QueryError.self) {
             _ = try await self.fetcher(directory).samples(all)

@@ -26,8 +26,9 @@ import Testing
         let notes = setup.notes.all
         #expect(notes.count == 1)
         #expect(notes[0].hasPrefix("the store does not answer: connection refused; the answer is "))
-        // `wholeSince` is called after each response, because samples may leave memory in the meantime. The ingester's
-        // first response says that it does not support digests.
+        // Each of the four reads calls the ingester twice. The first call only learns that the ingester does not
+        // support digests, and is not recorded; the second is recorded as "i0". After each call the fetcher calls
+        // `wholeSince` ("i0 whole"), because samples may have left memory in the meantime.
         let calls = setup.calls.all.filter { $0.hasPrefix("i0") }
         #expect(
             calls == Array(repeating: ["i0 whole", "i0", "i0 whole"], count: 4).flatMap(\.self)
@@ -42,7 +43,7 @@ import Testing
         ([100_000, 100_000], ["i2"], true),
         ([100_000, 100_001], ["i2"], false),
         ([.max, .max, .max], [], false),
-        // One ingester has to have all samples, also if no other is left on the ring.
+        // At least one ingester must have all samples of the range, even if the ring has only one ingester or none.
         ([100_000], [], true),
         ([100_001], [], false),
         ([], ["i0"], false),
@@ -183,8 +184,9 @@ import Testing
         var calls: CallList
     }
 
-    /// Ingesters with two samples each, a store with one more sample that does not answer, and a copy of the
-    /// deletions.
+    /// Creates a fetcher whose store does not answer, and which has a copy of the deletions.
+    ///
+    /// Each ingester has the same two samples. The store has one sample that the ingesters lack.
     ///
     /// - Parameter whole: The time from which each ingester has all samples.
     private func setup(

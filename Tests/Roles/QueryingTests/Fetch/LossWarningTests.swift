@@ -7,7 +7,7 @@ import Traffic
 @Suite struct LossWarningTests {
     private let store = LossCopyTests.Store()
 
-    /// The warning of an objective with a period of 30 days.
+    /// Evaluates an objective with a period of 30 days on the given day, and returns its warning.
     private func warning(onDay day: Int64, doubt: String? = nil) async throws -> String? {
         let copy = LossCopy(
             store: store,

@@ -13,7 +13,7 @@ import Testing
 @Suite(.timeLimit(.minutes(2))) struct SeriesReadTests {
     private let tenant = TenantID.anonymous
 
-    /// For remote read, and for the newest samples.
+    /// Runs once as a remote read, and once as a read of the newest samples.
     @Test(
         .enabled(if: Effort.isThorough, "needs large data; set ENGRAM_TEST_THOROUGH=1"),
         arguments: [false, true]
@@ -120,7 +120,7 @@ import Testing
                     ingesters[(place + replica) % 3].data[tenant, default: []].append(recent)
                 }
                 for block in 0..<3 where cut > 0 {
-                    // Blocks may have the same samples.
+                    // Each sample is in one fixed block, and may also be in the other two.
                     let some = samples[..<cut].filter {
                         $0.0 % 3 == Int64(block) || Bool.random(using: &random)
                     }

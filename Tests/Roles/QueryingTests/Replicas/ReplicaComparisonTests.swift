@@ -6,7 +6,7 @@ import Testing
 @testable import Querying
 
 @Suite struct ReplicaComparisonTests {
-    /// The version of each series that a replica has.
+    /// The contents of a replica, as a map from the number of each series to the version of its data.
     private typealias Replica = [UInt64: UInt64]
 
     private static func digests(_ replica: Replica) -> SeriesDigests {

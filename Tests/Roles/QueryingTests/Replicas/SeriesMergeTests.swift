@@ -10,10 +10,10 @@ import Testing
 @Suite(.timeLimit(.minutes(2))) struct SeriesMergeTests {
     private static let seed = TenantSeed(.anonymous)
 
-    /// Each replica has some of the series, in its own or in common chunks, and sends pieces of any size in any
-    /// order.
+    /// Merges random streams from replicas, some of which are slow or end early.
     ///
-    /// Some replicas are slow, and some break off.
+    /// A replica may lack a series, have the same chunks for it as the other replicas, or have chunks of its own. The
+    /// pieces have random sizes, and the replicas take turns in random order.
     @Test(arguments: Effort.seeds(1...80 as ClosedRange<UInt64>))
     func `the merged series have everything that was sent`(number: UInt64) throws {
         var random = SeededGenerator(seed: number)
@@ -144,7 +144,7 @@ import Testing
         merge.passLaggards()
         merge.advance()
         #expect(merge.mergedCount >= pieces.prefix(4).reduce(0) { $0 + $1.count })
-        // What it sends later is merged too.
+        // The merge no longer waits for stream 1, but still merges what that stream sends later.
         let before = merge.mergedCount
         merge.end(0)
         try merge.add(pieces[1], from: 1)
@@ -264,7 +264,7 @@ import Testing
         return pieces + (packer.finish().map { [$0] } ?? [])
     }
 
-    /// An open chunk of so many samples.
+    /// Returns an open chunk with `count` samples.
     private func stream(of count: Int) -> EncodedChunk {
         var bytes = [UInt8](repeating: 0, count: 500)
         let size = bytes.withUnsafeMutableBytes { target -> Int in

@@ -98,7 +98,7 @@ import Testing
             group.addTask { try await streams.read(0, fast, self.request) }
             let held = pieces.prefix(SeriesMerge.maximumPieces).reduce(0) { $0 + $1.size }
             try await eventually { memory.current >= held }
-            // Other tasks run many times, and nothing changes.
+            // Gives the fast ingester many chances to send more, which it must not do.
             for _ in 0..<1000 { await Task.yield() }
             #expect(log.all.count == SeriesMerge.maximumPieces)
             #expect(memory.current == held)
@@ -110,7 +110,7 @@ import Testing
         #expect(try streams.finish(count: 2).merged.pages.reduce(0) { $0 + $1.count } == 2000)
     }
 
-    /// A stream that waits for the disk does not count as slow, or the others would go on without it.
+    /// A stream that waits for the disk must not count as slow, because the merge would then continue without it.
     @Test func `ingesters wait while merged series are written to a file`() async throws {
         let series = (0..<2000).map { number in
             SelectedSeries(

@@ -9,7 +9,7 @@ import Testing
 @Suite struct ResultsCacheRetentionTests {
     private static let minute: Int64 = 60_000
 
-    /// The retention becomes short at each of the moments at which a query asks for it.
+    /// Shortens the retention in the middle of a query, after the query has looked it up `longAnswers` times.
     @Test(arguments: 0..<40)
     func `samples that a short retention has hidden are found when it is long again`(
         longAnswers: Int

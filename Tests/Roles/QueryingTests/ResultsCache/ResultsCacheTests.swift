@@ -16,11 +16,11 @@ import Testing
     @Test(
         arguments: [
             (changes: [start], mood: .well, isKept: true),
-            // An ingester of an earlier version.
+            // The second ingester is of an earlier version, which reports no changes.
             ([], .well, false),
-            // It does not answer when it is asked for samples.
+            // The second ingester fails when it is asked for samples.
             ([start], .failing, false),
-            // Its samples are still changing everywhere.
+            // The second ingester reports a further change that covers all timestamps.
             ([start, SampleChange(range: .all, number: 2)], .well, false),
         ] as [(changes: [SampleChange], mood: MemoryIngester.Mood, isKept: Bool)]
     )
@@ -59,7 +59,7 @@ import Testing
         let querier = Querier(FixedDirectory(ingesters: [ingester])) { settings in
             settings.onFinished = { query in reads.withLock { $0.append(query.samples) } }
         }
-        // First later, then earlier, and each of them again.
+        // First the end of the range moves later, then its start moves earlier. Each range is queried more than once.
         let ranges: [(Int64, Int64)] = [
             (8, 91), (8, 93), (8, 93), (8, 91), (7, 91), (7, 91), (8, 91),
         ]
@@ -101,7 +101,8 @@ import Testing
         arguments: [
             (infos: [[], [], []], areCertain: true), ([["i"], ["i"], []], true),
             ([[], ["i"], []], true), ([["i"], ["j"], []], false),
-            // The first part was evaluated with steps before the query.
+            // Only the first part has the info. That part was evaluated from step 0, before the query's first step, so
+            // the info may not belong to this query.
             ([["i"], [], []], false),
         ] as [(infos: [[String]], areCertain: Bool)]
     )
@@ -127,7 +128,8 @@ import Testing
         for count in 1...3 {
             var part = Self.result([:])
             part.infos = count < 3 ? [info(count)] : []
-            // Evaluated with other steps, which matters only for the numbers.
+            // The part was evaluated together with steps outside the query. That can change only the numbers in this
+            // info, so the info still counts as certain.
             part.evaluated = -5...5
             joined.add(part, within: 1...5)
         }

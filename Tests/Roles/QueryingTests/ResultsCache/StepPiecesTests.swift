@@ -38,7 +38,8 @@ import Testing
             (10, 10_090, 10, 22, "10-480!", "490-960!"),
             (0, 43_200, 60, 31, "0-0", "60-1440!"), (0, 59, 1, 0, "", ""),
             (0, 43_200, 1440, 0, "", ""),
-            // Neither aligned to the step nor to the local day.
+            // Neither start is a multiple of the step. The first query is not cached. The second one is, because its
+            // offset of 30 minutes could be that of a time zone.
             (7, 367, 2, 0, "", ""), (30, 43_230, 60, 31, "30-1410!", "1470-2850!"),
         ] as [(Int64, Int64, Int64, Int, String, String)]
     )

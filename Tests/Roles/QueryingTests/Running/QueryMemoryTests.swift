@@ -133,7 +133,7 @@ import Testing
             workers: workers
         )
         let tasks = (0..<60).map { _ in Task { try await querier.query(request).text } }
-        // No query can be evaluated yet, so this attempt has ended for lack of memory.
+        // The workers have not begun, so an attempt that has already ended must have run out of memory.
         try await eventually { attempts.load(ordering: .relaxed) > 0 }
         workers.begin()
         for task in tasks { #expect(try await task.value == expected) }
@@ -152,7 +152,7 @@ import Testing
         }
         let directory = FixedDirectory(ingesters: [MemoryIngester(data: [a: series, b: series])])
         let attempts = Mutex<[TenantID]>([])
-        /// The result is much smaller than the samples.
+        /// Returns a query whose result is much smaller than the samples that it reads.
         func ask(_ tenant: TenantID) -> QueryRequest {
             QueryRequest(
                 "sum(rate(m_total[50s]))",
@@ -221,9 +221,9 @@ extension Querier {
     }
 }
 
-/// Keeps work until it is told to begin.
+/// A worker pool that holds back submitted work until `begin()` is called.
 private final class PatientWorkers: WorkerPool {
-    /// nil once it has begun.
+    /// The work that is held back; nil after `begin()`.
     private let waiting = Mutex<[@Sendable (Bool) -> Void]?>([])
 
     var waitingCount: Int { waiting.withLock { $0?.count ?? 0 } }

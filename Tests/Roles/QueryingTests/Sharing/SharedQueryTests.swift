@@ -73,7 +73,7 @@ import Testing
 
         var partCounts: [Int] { peers.map { $0.parts.withLock(\.count) } }
 
-        /// Expects the same from the team as from one querier.
+        /// Expects a query to have the same outcome on the team of queriers as on a single querier.
         func compare(_ request: QueryRequest) async {
             let (expected, found) = (
                 await Self.outcome(alone, request), await Self.outcome(first, request)
@@ -89,7 +89,8 @@ import Testing
             request.usesKeptResults = false
             do {
                 let result = try await querier.query(request)
-                // How many samples between windows are read depends on the series that a thread has read before.
+                // `samplesRead` is compared only as zero or non-zero. It includes samples between windows, and their
+                // number depends on which series a thread has read before.
                 let counts = [
                     min(result.statistics.samplesRead, 1), result.statistics.totalQueryableSamples,
                 ]
@@ -112,7 +113,7 @@ import Testing
         }
     }
 
-    /// Counters with values whose sum depends on its order, every 20 minutes for some days.
+    /// Stores counters with a sample every 20 minutes, whose floating-point sum depends on the order of addition.
     private static func counters(
         days: Int64 = 1,
         _ store: MemoryStore = MemoryStore()
@@ -147,7 +148,7 @@ import Testing
         var made = 0
         let team = Team(store, [.well]) { settings in
             made += 1
-            // Only the peer, which is made second, has not yet learned that the rule was taken back.
+            // Only the peer, which is created second, still applies a retention rule that has been removed.
             guard made == 2 else { return }
             settings.retention = Retention(policy: { _ in policy }, now: { 9 * Self.day })
         }
@@ -279,7 +280,8 @@ import Testing
     func `a querier that fails or hangs costs no answer, and is then left out`(
         mood: MemoryIngester.Mood
     ) async throws {
-        // The clock also advances while the first querier computes, which must not use up the time limit.
+        // The test also advances the clock while the first querier computes. The timeout is long so that the query does
+        // not time out because of that.
         let team = Team(try Self.counters(), [.well, mood]) { $0.timeout = 365 * Self.day }
         let first = Task { await team.compare(Self.sum) }
         if mood == .hanging {

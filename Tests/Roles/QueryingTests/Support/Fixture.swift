@@ -5,17 +5,17 @@ import TestSupport
 
 @testable import Querying
 
-/// Ingesters that are always the same.
+/// A directory with a fixed set of ingesters.
 struct FixedDirectory: IngesterDirectory {
     var ingesters: [MemoryIngester] = []
     var missing: [String] = []
     var tolerated = 0
-    /// Instances in the same failure domain; others have their own.
+    /// Groups of instances that share a failure domain; an instance that is not listed has a domain of its own.
     var zones: [[String]] = []
-    /// Since when no ingester has left.
+    /// The time since which no ingester has left the ring.
     var knownSince = Int64.min
 
-    /// The ingesters that may hold samples of a tenant; others may be on any.
+    /// The ingesters that may hold each tenant's samples; a tenant that is not listed may have samples on any ingester.
     var shards: [TenantID: Set<String>] = [:]
 
     func readers(of tenant: TenantID) -> ReadSet {

@@ -7,7 +7,7 @@ import TestSupport
 
 @testable import Querying
 
-/// Some days of series with all that can go wrong, in blocks with summaries and in blocks without.
+/// Three days of random series with many edge cases, stored once in blocks with summaries and once without.
 struct MadeUpDays {
     typealias Series = (labels: Labels, samples: SampleColumns)
 
@@ -15,7 +15,7 @@ struct MadeUpDays {
     static let day = 24 * hour
     static let dayCount: Int64 = 3
 
-    /// Milliseconds; some seeds have days before 1970.
+    /// The start of the first day in milliseconds; for some seeds it is before 1970.
     let start: Int64
     let summarized = MemoryStore()
     let plain = MemoryStore()
@@ -72,7 +72,9 @@ struct MadeUpDays {
         return (labels.build(), samples)
     }
 
-    /// From some time to some time, with pauses; on the hour, or a little off.
+    /// Returns the timestamps of one series, with a random start, end, interval and pauses.
+    ///
+    /// The timestamps are either aligned to full hours or slightly shifted.
     private mutating func timestamps() -> [Int64] {
         let interval = pick(
             [15_000, 30_000, 60_000, 60_000, 90_000, 300_000, 1_800_000] as [Int64]
@@ -125,7 +127,9 @@ struct MadeUpDays {
         )
     }
 
-    /// Makes a block so large that the summaries of the other series fit into their share.
+    /// Returns a series of random values that only serves to enlarge a block.
+    ///
+    /// Summaries may add at most a tenth to a block's size, so a small block would lose those of the other series.
     private mutating func noise(_ number: Int, _ range: TimeRange) -> Series {
         let times = Array(stride(from: range.start, to: range.end, by: 30_000))
         let values = times.map { _ in Double.random(in: 0...1e9, using: &random) }
@@ -135,7 +139,9 @@ struct MadeUpDays {
         )
     }
 
-    /// Two hours of further samples between those of a day, and some with the same timestamps.
+    /// Returns two hours of late samples for each series, within the day `range`.
+    ///
+    /// The late samples fall between the existing ones, and some have the same timestamp as an existing one.
     private mutating func late(_ series: ArraySlice<Series>, _ range: TimeRange) -> [Series] {
         series.map { one in
             let first = range.start + number(1..<20) * Self.hour
@@ -180,7 +186,7 @@ struct MadeUpDays {
     }
 }
 
-/// An ingester with samples of any kind, which also tells the newest floats.
+/// An ingester that holds samples of any kind, and can also return the newest float sample of each series.
 struct ColumnsIngester: IngesterClient, IngesterDirectory {
     let all: [MadeUpDays.Series]
 

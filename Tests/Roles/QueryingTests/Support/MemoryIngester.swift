@@ -40,7 +40,7 @@ struct MemoryIngester: IngesterClient {
 
     func select(_ request: SelectRequest) async throws -> [SelectedSeries] {
         try await found(request).map { series in
-            // Several chunks; the last one repeats the end of the one before.
+            // Splits the series into two chunks. The second chunk repeats the last sample of the first.
             let half = series.samples.count / 2
             let parts = [series.samples.prefix(half + 1), series.samples.suffix(from: half)]
             return SelectedSeries(

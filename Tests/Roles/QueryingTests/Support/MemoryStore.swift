@@ -157,7 +157,7 @@ final class MemoryStore: BlockStore {
         }
     }
 
-    /// Stores one body as several blocks, which begin `step` ms one after the other.
+    /// Stores the same body as `count` blocks, whose start times are `step` ms apart.
     func add(_ block: EncodedBlock, of tenant: TenantID, times count: Int, step: Int64) {
         state.withLock { state in
             for number in 0..<count {

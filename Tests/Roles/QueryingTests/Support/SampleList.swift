@@ -108,9 +108,9 @@ struct SampleList {
             .filter { !$0.samples.isEmpty }
     }
 
-    /// Several chunks with one kind of samples each.
+    /// Splits the samples into chunks that each hold either floats or histograms.
     ///
-    /// They are open if floats have no start timestamp.
+    /// A chunk of floats without start timestamps is randomly encoded as an open chunk or as a closed one.
     func chunks(using random: inout SeededGenerator) -> [EncodedChunk] {
         var chunks: [EncodedChunk] = []
         let columns = columns

@@ -5,9 +5,9 @@ import MetricsModel
 
 let minute: Int64 = 60_000
 
-/// An alert as a rule hands it over; times are minutes.
+/// Returns an alert as a rule would send it; times are in minutes.
 ///
-/// - Parameter taken: What the stored state says that the webhook `hook` has taken.
+/// - Parameter taken: The status in the alert's stored receipt for the webhook `hook`; nil for no receipt.
 func alert(
     _ instance: Int,
     of rule: String = "Down",
@@ -42,7 +42,7 @@ extension RuleGroupKey {
 }
 
 extension AlertBatch {
-    /// Such as `1` and `2 ends`.
+    /// The `instance` label of each alert, such as `1` for a firing alert and `2 ends` for a resolved one.
     var instances: [String] {
         alerts.map { ($0.labels["instance"] ?? "") + ($0.isResolved ? " ends" : "") }
     }
@@ -51,7 +51,7 @@ extension AlertBatch {
 extension ReceiverQueue {
     mutating func add(_ alerts: AlertNotification...) { add(alerts, of: .example) }
 
-    /// Sends everything to a receiver that takes it; the time is in minutes.
+    /// Delivers all batches successfully at minute `time`, and returns the `instances` of each batch.
     mutating func drain(at time: Int64 = 0) -> [[String]] {
         var batches: [[String]] = []
         while let batch = batch(atMost: QueueLimits.maximumBatchSize, at: time * minute) {

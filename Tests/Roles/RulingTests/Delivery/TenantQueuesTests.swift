@@ -47,7 +47,7 @@ import Testing
         while let (tenant, batch) = queues.take(at: 0) {
             _ = queues.failed(batch, of: tenant, because: "status 412", at: 0)
         }
-        // Their next requests get no answer.
+        // The retries of these tenants hang: the test takes their batches and never finishes them.
         var hanging = 0
         while queues.take(at: 500) != nil { hanging += 1 }
         #expect(hanging == 4 && queues.failingSince == 0)

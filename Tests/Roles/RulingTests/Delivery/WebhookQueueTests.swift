@@ -13,7 +13,7 @@ import Testing
         #expect(queue.drain(at: 2) == [])
         queue.add(alert(1, at: 3, isResolved: true))
         #expect(queue.drain(at: 3) == [["1 ends", "2"]])
-        // Rules repeat the end for a while.
+        // A rule keeps sending a resolved alert for a while, which must not cause another message.
         queue.add(alert(1, at: 3, isResolved: true), alert(2, at: 5))
         #expect(queue.drain(at: 5) == [])
         queue.add(alert(1, since: 6, at: 6))
@@ -35,7 +35,7 @@ import Testing
     @Test func `what the stored state says was taken is not sent again`() {
         var queue = WebhookQueue(webhook: "hook")
         queue.add(alert(1, taken: .firing), alert(2, isResolved: true, taken: .resolved))
-        // It had ended before there was this webhook.
+        // Alert 3 has no receipt, because it was resolved before this webhook was configured.
         queue.add(alert(3, isResolved: true, taken: nil))
         #expect(queue.drain() == [])
         queue.add(alert(4, isResolved: true, taken: .firing), alert(5, taken: nil))
@@ -63,7 +63,7 @@ import Testing
         queue.expire(at: 1440 * minute - 5000)
         #expect(queue.count == 0)
         for time in 1...242 as ClosedRange<Int64> {
-            // The rule keeps passing the receipt with the wrong time.
+            // The rule keeps sending the alert with its stored receipt, whose time is a day ahead.
             var firing = alert(1, at: time)
             firing.receipts = stored
             queue.add(firing)
@@ -78,7 +78,8 @@ import Testing
         queue.add((100..<500).map { alert($0) }, of: .example)
         #expect(queue.count == 300 && queue.report.drops == [.queueFull: 100])
         #expect(queue.batch(atMost: 256, at: 0)?.truncatedCount == 44)
-        // The second message has the rest, and known ones that still fire.
+        // The second message has the remaining 44 alerts, and is filled up with alerts that were already sent and still
+        // fire.
         #expect(queue.drain().map(\.count) == [256, 256])
         queue.expire(at: 120 * minute)
         #expect(queue.isEmpty)

@@ -17,7 +17,9 @@ import Testing
         (0.1, 90), (0.4, 5), (0.9, 2), (1.5, 1), (3, 1), (9, 1),
     ]
 
-    /// One in ten events is slow; the second pod loses one of its series for a part of the time, or for all of it.
+    /// One in ten events is slow, and one series of the second pod is partly or completely missing.
+    ///
+    /// `kept` has the minutes in which that series exists, and is nil if it never does.
     @Test(
         arguments: [(forms[0], "+Inf"), (forms[0], "1"), (forms[1], ""), (forms[1], "1")],
         [nil, 0...20, 30...60, 0...60] as [ClosedRange<Int>?]
@@ -38,7 +40,8 @@ import Testing
         }
         let row = try await Bench(indicator.fields, series).rows(at: 60)[0]
         let minutes = Double(60 + (kept.map { $0.count - 1 } ?? 0))
-        // Without the bucket at the bound, the bucket +Inf shows only that the events may be bad.
+        // While the bucket `le="1"` is missing, the bucket +Inf gives the number of events but not whether they are
+        // bad. So these events count as uncertain.
         let uncertain = indicator.dropped == "1" ? 10 * (120 - minutes) : 0
         #expect(row.counts == [10 * minutes + uncertain, minutes, uncertain])
         #expect(
@@ -61,7 +64,9 @@ import Testing
         #expect(row.counts == [600, bad, 0] && row.warnings.contains("left out"))
     }
 
-    /// A pod that only fails replaces a healthy one at minute 60; `hasBuckets` says whether the healthy one has any.
+    /// At minute 60, a pod whose requests all fail replaces a healthy pod.
+    ///
+    /// `hasBuckets` says whether the healthy pod has a bucket series.
     @Test(arguments: [(hasBuckets: true, counts: [1800.0, 1200, 0]), (false, [1200, 1200, 0])])
     func `an outage counts although no series of good events exists during it`(
         hasBuckets: Bool,
@@ -157,7 +162,8 @@ import Testing
             var samples = SampleColumns()
             for minute in 0...60 where le != "1" || !(20..<rollback).contains(minute) {
                 let start = minute >= rollback ? rollback - 1 : minute >= 20 ? 19 : 0
-                // Each process has fewer events in its first scrape than the one before had at its end.
+                // Subtracting `first` makes each new process start below the last value of the previous one, so that
+                // each restart shows as a counter reset.
                 let first = minute >= rollback ? 9 : minute >= 20 ? 5 : 0
                 samples.append(
                     timestamp: Bench.time(minute),
@@ -171,7 +177,7 @@ import Testing
         #expect(try await Bench(fields, series).rows(at: 60)[0].counts == [586, 0, uncertain])
     }
 
-    /// The buckets of a sample may still be in transit only if the sample is close to the present.
+    /// A sample without buckets causes a warning, unless it is so recent that its buckets may still be in transit.
     @Test(arguments: [(minute: 30, now: 60, warns: true), (60, 60, false), (58, 90, true)])
     func `a single sample without buckets is left out`(
         minute: Int,
@@ -203,7 +209,7 @@ import Testing
         #expect(try await Bench(fields, series).rows(at: 60)[0].warnings.contains("bucket +Inf"))
     }
 
-    /// The pod ends at minute 58, one scrape after its series of failures.
+    /// The pod's last scrape is at minute 58, but its series of failed requests ends one scrape earlier.
     @Test(arguments: [60, 200])
     func `the last scrape of a pod counts wherever the period ends`(minute: Int) async throws {
         let series = [
@@ -251,7 +257,7 @@ import Testing
             )
             description += " \(layouts) at \(change), restart \(restarts)"
             series += Self.histogram(of: pod, layouts, changingAt: change, restarts: restarts)
-            // The first scrape of the new layout may be uncertain as a whole.
+            // All 100 events in the first scrape with the new bucket layout may be uncertain.
             uncertain += 100
             for (layout, minutes) in zip(layouts, [change - 1, 90 - change]) {
                 let (lower, upper) = (
@@ -300,7 +306,9 @@ import Testing
         observations.reduce(0) { $1.value <= bound ? $0 + $1.count : $0 }
     }
 
-    /// The series of 90 minutes; without a restart, the change is one of relabelling.
+    /// Returns 90 minutes of a classic histogram whose bucket layout changes at minute `change`.
+    ///
+    /// If `restarts` is false, the counters are not reset at the change, as if relabelling had caused it.
     private static func histogram(
         of pod: String,
         _ layouts: [[Double]],

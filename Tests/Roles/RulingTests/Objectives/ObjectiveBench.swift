@@ -18,7 +18,7 @@ struct ObjectiveBench {
     private(set) var state = GroupState()
 
     init(file: String, _ series: [Series] = []) throws {
-        // The server reads what the client has made of the file.
+        // As in production, the client converts the file to a document, and the server parses that document.
         let stored = try #require(try RuleFile(yaml: file).parts.first?.documents.first).yaml
         let document = try RuleGroupDocument(yaml: stored)
         #expect(document.yaml == stored && RuleGroupDocument.isObjective(stored))
@@ -32,7 +32,7 @@ struct ObjectiveBench {
 
     static func time(_ minute: Int) -> Int64 { 1_772_319_600_000 + 60_000 * Int64(minute) }
 
-    /// A counter that begins at 0, and grows by the events of the minute before each time.
+    /// Returns a counter that begins at 0, and grows by `events(m)` from minute `m - 1` to minute `m`.
     static func counter(
         _ labels: Labels = [:],
         _ minutes: ClosedRange<Int>,
@@ -93,7 +93,8 @@ struct ObjectiveBench {
             options: options
         )
         #expect(state.rules.map(\.lastError).joined() == "")
-        // The ruler takes a shortcut, which has to agree with the expression that each alert shows.
+        // The ruler computes these alerts without evaluating the expressions that they show. Evaluating each expression
+        // must give the same number of alerts.
         for (rule, own) in zip(group.rules, state.rules) where rule.kind == .alerting {
             let plain = try await tenant.evaluate(
                 rule.expression,
@@ -112,7 +113,7 @@ struct ObjectiveBench {
 }
 
 extension JSON {
-    /// A share in percent, with two decimals.
+    /// Returns the fraction in the field `name` as a percentage, rounded to two decimals.
     func percent(_ name: String = "left") -> Double? {
         self[name]?.number.map { ($0 * 10_000).rounded() / 100 }
     }

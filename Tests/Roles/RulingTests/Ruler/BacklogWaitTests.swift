@@ -5,7 +5,7 @@ import Testing
 @Suite struct BacklogWaitTests {
     private static let now: Int64 = 100_000_000
 
-    /// The last evaluation was two minutes ago, and saw a sender that was `lag` behind.
+    /// The last evaluation was two minutes ago, and the newest sample was then `lag` ms old.
     @Test(arguments: [(5000, true), (200_000, true), (3_600_000, false)] as [(Int64, Bool)])
     func `a sender is waited for after a second outage too, unless it is long gone`(
         lag: Int64,

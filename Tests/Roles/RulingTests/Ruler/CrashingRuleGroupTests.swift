@@ -6,7 +6,7 @@ import Testing
 
 @testable import Ruling
 
-/// Groups during whose evaluation processes die.
+/// Tests rule groups whose evaluation crashes the process.
 @Suite struct CrashingRuleGroupTests {
     private static let minute: Int64 = 60_000
 
@@ -61,11 +61,12 @@ import Testing
             }
         }
 
-        /// Lets a minute pass, and evaluates what is due, until the process dies.
+        /// Advances the clock by a minute, and evaluates due groups until none is left or the process dies.
         ///
-        /// Groups that are taken together are under way together: none of them ends before the death.
+        /// Groups that one call of `takeDue` returns count as running concurrently. If one of them crashes the process,
+        /// none of them finishes.
         ///
-        /// - Returns: The names of the groups that were taken together.
+        /// - Returns: The names of the groups from each call of `takeDue`.
         @discardableResult
         func run(_ ruler: Ruler) async throws -> [[String]] {
             wait()
@@ -121,7 +122,7 @@ import Testing
             let ruler = try await world.start(groups)
             #expect(try await world.run(ruler).joined().sorted() == ["a", "c"])
             #expect(ruler.counts.quarantined == 1 && ruler.counts.failingRules == 0)
-            // Any querier shows what is stored.
+            // The error is in the stored state, so that every querier can show it.
             let row = try #require(
                 try await world.store.ruleStates(of: nil).first { $0.key.name == "bad" }
             )

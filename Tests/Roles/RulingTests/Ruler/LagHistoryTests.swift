@@ -36,7 +36,8 @@ import Testing
     }
 
     @Test func `a lag that has grown for good becomes the usual one`() {
-        // After ten gaps with the old lag, five with the new one are enough.
+        // The history has ten gaps between samples with the old lag. The new lag becomes the usual one after five more
+        // gaps.
         let late = lateTimes(every: 60) { $0 - ($0 < 600 ? 2 : 30) }
         #expect(late == [600, 660, 720, 780, 840])
     }

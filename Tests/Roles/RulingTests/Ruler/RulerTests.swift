@@ -14,7 +14,7 @@ import Testing
     private static let logger = Logger(label: "test") { _ in SwiftLogNoOpLogHandler() }
     private static let minute: Int64 = 60_000
 
-    /// A tenant whose data and store can be away.
+    /// A tenant whose reads and writes can be made to fail.
     private final class Tenant: ExpressionEvaluator, SampleWriter {
         struct Away: RetryableError { let isTemporary = true }
         struct Blocked: RetryableError { let isTemporary = false }
@@ -23,7 +23,7 @@ import Testing
         let isAway = Mutex(false)
         /// Whether all writes are refused permanently.
         let isBlocked = Mutex(false)
-        /// Expressions with this text are not answered, and neither are writes of this metric.
+        /// Queries that contain this text fail with a temporary error, and so do writes of the metric with this name.
         let unavailable = Mutex<String?>(nil)
         let newest = Mutex<Int64?>(nil)
         /// The evaluator's clock, which each expression with the text `slow` advances by a second.
@@ -150,7 +150,9 @@ import Testing
         }
     }
 
-    /// Each turn has two evaluations, so the group gains time only if less than two minutes lie between its turns.
+    /// The group is due once a minute, and runs two evaluations in each turn.
+    ///
+    /// So it catches up only if its turns are less than two minutes apart.
     @Test(arguments: [1, 2, 3] as [Int64])
     func `a slow group warns, and holds back its alerts only while it gains time`(
         minutes: Int64
@@ -374,7 +376,7 @@ import Testing
             #expect(ruler.groups(of: .anonymous)[key]?.state.deliveryError == "status 412")
             ruler.followAlerts(at: start + Self.minute)
             #expect(sink.take().map(\.receipts) == [[receipt]])
-            // After a long stop, the alert may have ended.
+            // After a long stop, the stored alert may have ended in the meantime, so it is not sent again.
             ruler = try await self.ruler(
                 tenant,
                 store,
@@ -587,7 +589,7 @@ import Testing
         #expect(store.state.withLock { ($0.readCount, $0.rows.count) } == (1, 0))
     }
 
-    /// The time with which the store marks deletions.
+    /// Returns the current time of the store's clock, which gives deletion requests their timestamps.
     private func time(of store: some DeletionStore) async throws -> Int64 {
         try await store.order(["up"], of: try TenantID("unrelated"), in: .all).requestedAt
     }

@@ -12,7 +12,7 @@ final class SimulatedRuleStore: RuleStore {
         var leases: [String: (lease: Lease, holder: String, end: Int64)] = [:]
         var epoch: Int64 = 0
         var rows: [RuleGroupKey: RuleStateRow] = [:]
-        /// The newest row of each group, by version.
+        /// The newest row of each group, ordered by version.
         var groups: [RuleGroupRow] = []
         var readCount = 0
     }
