@@ -8,6 +8,6 @@ public enum HeadError: Error, Equatable {
     case keyMismatch(Fingerprint)
     /// The series has more labels than a head supports.
     case tooManyLabels(count: Int, limit: Int)
-    /// The 32-bit numbers for series, labels or their bytes are used up.
+    /// The head has run out of 32-bit numbers for its series, or of 32-bit offsets for the bytes of their labels.
     case full
 }

@@ -1,10 +1,12 @@
 internal import MetricsModel
 
 extension LabelIndex {
-    /// A search intersects the postings of at most this many matchers, and caches the results of at most this many.
+    /// The maximum number of matchers in one search that use each of two optimizations.
     ///
-    /// Each intersection runs under the head's lock, and each cache takes a byte for every value of its label. Further
-    /// matchers test each candidate directly, which happens in slices and needs no memory.
+    /// - Intersecting a matcher's postings with the candidates is limited because it runs under the head's lock. Any
+    ///   further matchers test the candidates one by one, which the search does in short slices.
+    /// - Caching a matcher's result for each value of its label is limited because the cache takes a byte per value.
+    ///   Any further matchers are evaluated again for each candidate.
     private static let usualMatcherCount = 16
 
     /// Returns the ascending serials of the series that may match `matchers` (the candidates), and the tests that each

@@ -26,7 +26,8 @@ public struct LabelSearch: Sendable {
     var undecided: [Int] = []
     /// The smallest range that contains all sample times recorded with ``note(sampleTime:)``.
     ///
-    /// One sample is recorded for each name or value that is found. The range is nil if any of their times is unknown.
+    /// Each successful probe records the time of one sample. The range is nil if a probe could not tell that time, or
+    /// if a probe left a name or value undecided.
     var knownSampleTimes: ClosedRange<Int64>?
     var hasUnknownSampleTime = false
 
@@ -47,7 +48,8 @@ public struct LabelSearch: Sendable {
     static let probeCount = 32
     /// The minimum number of values that are tried when a label name is probed.
     ///
-    /// A probe checks a few series of each value that it tries. If the label has fewer values, all of them are tried.
+    /// If the label has fewer values than this minimum, all its values are tried. To try a value is to check a few of
+    /// the series that have it.
     static let probedPairs = 8
     /// If a name or value has at most this many series, all of them are probed, which is faster than searching every
     /// series of the head.

@@ -16,8 +16,8 @@ extension Head {
     ///   - limit: How many candidates to look at.
     ///   - names: The labels to group by, as returned by ``nameNumbers(_:)``; at most
     ///     ``SeriesGroup/maximumLabelCount``.
-    /// - Returns: The groups; several of them may have the same label values. The result is nil if the newest sample of
-    ///   any series may be a histogram.
+    /// - Returns: One group for each run of consecutive series with the same values for `names`. The same values may
+    ///   therefore appear in several groups. The result is nil if the newest sample of any series may be a histogram.
     public func groups(
         _ search: inout SeriesSearch,
         limit: Int,

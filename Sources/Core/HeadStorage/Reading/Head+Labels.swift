@@ -44,7 +44,8 @@ extension Head {
 
     /// Copies about `size` bytes of the names or values found.
     ///
-    /// - Returns: The copied strings, and the `start` for the next call. `next` is nil if no strings remain.
+    /// - Returns: The copied strings, and the index `next` to pass as `start` in the next call. The index is nil if no
+    ///   strings remain.
     package func strings(
         of search: LabelSearch,
         from start: Int,
@@ -268,7 +269,7 @@ extension Head {
         search.isFound = isFound
         guard !search.undecided.isEmpty else { return }
         search.undecided.removeAll { isFound[$0] }
-        // Further series cannot add anything.
+        // Stop once all names or values that probing left undecided are found: the remaining series cannot add any.
         if search.undecided.isEmpty { search.series.finish() }
     }
 }

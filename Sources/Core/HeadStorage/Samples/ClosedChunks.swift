@@ -29,7 +29,8 @@ struct ClosedChunks: ~Copyable {
 
         /// Whether this chunk or an older one may have a sample at this time or later.
         ///
-        /// If this is false, a walk through the list can stop, because older chunks start earlier.
+        /// Older chunks start no later than this chunk, so none of them ends after this chunk's `minTime` plus
+        /// ``longestSpan``. If the result is false, a walk through the list can stop.
         func mayReach(_ time: Int64) -> Bool {
             let (end, isBeyond) = minTime.addingReportingOverflow(Int64(longestSpan))
             return longestSpan == .max || isBeyond || end >= time

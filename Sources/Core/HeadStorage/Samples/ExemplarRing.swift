@@ -259,7 +259,8 @@ public struct ExemplarRing: Sendable {
     ///
     /// Only the exemplars in `pending`, which is a result of ``pending(before:)``, are affected.
     ///
-    /// - Parameter stored: For each series, the times of its first and last stored exemplar.
+    /// - Parameter stored: For each series, the times of its first and last stored exemplar. Exemplars outside that
+    ///   time range, and those of series that are not listed, stay pending.
     public mutating func markStored(
         _ pending: PendingExemplars,
         _ stored: [Fingerprint: ClosedRange<Int64>]

@@ -3,7 +3,8 @@ public import MetricsModel
 /// Metadata of one tenant's metrics, up to a limit.
 ///
 /// A metric has several entries if clients send different types, help texts or units for it. When a metric has reached
-/// its limit of entries, a new entry can only replace an entry that no client has sent again for the time ``silence``.
+/// its limit of entries, a new entry is accepted only in place of an old one. The old entry must not have been received
+/// for more than ``silence`` milliseconds.
 public struct MetadataTable: Sendable {
     private struct Entry: Sendable {
         var seen: SeenMetadata
@@ -28,7 +29,7 @@ public struct MetadataTable: Sendable {
 
     /// The time in milliseconds after which an entry that was not sent again may be replaced.
     ///
-    /// Senders repeat their metadata about every minute.
+    /// Clients repeat their metadata about every minute.
     public static let silence: Int64 = 900_000
 
     public init(maximumMetrics: Int, maximumEntriesPerMetric: Int) {
@@ -77,7 +78,7 @@ public struct MetadataTable: Sendable {
         return .stored
     }
 
-    /// Removes all entries that no sender has repeated since a time.
+    /// Removes all entries that no client has repeated since a time.
     public mutating func forget(notSeenSince time: Int64) {
         for (name, entries) in metrics where entries.contains(where: { $0.seen.lastSeen < time }) {
             let kept = entries.filter { $0.seen.lastSeen >= time }
@@ -153,7 +154,7 @@ extension SeenMetadata {
         256 + metadata.name.utf8.count + metadata.help.utf8.count + metadata.unit.utf8.count
     }
 
-    /// Whether the entry may be replaced, because no sender has repeated it for some time.
+    /// Whether the entry may be replaced, because no client has repeated it for some time.
     fileprivate func isSilent(at time: Int64) -> Bool {
         let (gap, isOverflow) = time.subtractingReportingOverflow(lastSeen)
         return isOverflow ? time > lastSeen : gap > MetadataTable.silence
