@@ -36,7 +36,7 @@ struct SeriesRecord {
     var introducedSegment: UInt32 = 0
     /// The series' newest closed chunk; see ``ClosedChunks``.
     var chunks = CellArena.none
-    /// The series' serial in the label index.
+    /// The sequence number that identifies the series in the ``LabelIndex``.
     var serial: UInt32 = 0
     /// Number of samples in the open chunk; 0 if there is no open chunk.
     var sampleCount: UInt16 = 0
@@ -170,7 +170,9 @@ extension UnsafeMutablePointer<SeriesRecord> {
         }
     }
 
-    /// Adds the copying of the open chunk's stream to a batch, which ``ChainCopies/finish(in:)`` completes.
+    /// Starts to copy the open chunk's stream to `target`, as part of the batch `copies`.
+    ///
+    /// The bytes in `target` may be incomplete until ``ChainCopies/finish(in:)`` returns.
     func copyStream(
         to target: UnsafeMutableRawPointer,
         from arena: borrowing CellArena,

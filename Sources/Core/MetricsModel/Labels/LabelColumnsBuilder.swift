@@ -6,7 +6,7 @@ public struct LabelColumnsBuilder: Sendable {
     private var columns = LabelColumns()
     private var numbers: [[UInt8]: UInt32] = [:]
     private var finished: [LabelColumns] = []
-    /// The labels of the previous series, and of the one that is being added.
+    /// The label indexes of the previous series; `current` holds those of the series that is being added.
     private var previous: [UInt32] = []
     private var current: [UInt32] = []
     /// A scratch buffer in which the name and value of a label are joined to form a key of `numbers`.

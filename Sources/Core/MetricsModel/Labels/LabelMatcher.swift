@@ -17,7 +17,10 @@ public struct LabelMatcher: Sendable, Hashable {
     private let expression: RegularExpression?
     private var shortcut: Shortcut?
 
-    /// A way for a matcher to decide on a value without running its regular expression, or to reject every value.
+    /// A check that can make it unnecessary to run the matcher's regular expression on a value.
+    ///
+    /// With `known`, the matcher looks the value up in a set. With `interruption`, the matcher rejects every value once
+    /// the closure returns true.
     private indirect enum Shortcut {
         /// The hashes of the values that pass.
         case known(Set<Fingerprint>)

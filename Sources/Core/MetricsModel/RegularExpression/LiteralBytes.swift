@@ -28,7 +28,7 @@ struct LiteralBytes: BitwiseCopyable {
     /// The first offset at which the whole literal lies within a range of the text.
     func firstOffset(in text: UnsafeBufferPointer<UInt8>, within range: Range<Int>) -> Int? {
         guard let first = bytes.first, let base = text.baseAddress else { return range.lowerBound }
-        // A literal that begins later would end outside of the range.
+        // The literal must begin before `end`, or it would extend past the range.
         let end = range.upperBound - size + 1
         var offset = range.lowerBound
         while offset < end {
@@ -47,7 +47,9 @@ struct LiteralBytes: BitwiseCopyable {
         return nil
     }
 
-    /// Compares a literal, in lower case if `foldsCase`, with the same number of bytes of a text.
+    /// Compares `count` bytes of a literal and a text, like `memcmp`.
+    ///
+    /// If `foldsCase` is true, the text is compared in lower case, and the literal must already be in lower case.
     @inline(__always)
     static func compare(
         _ literal: UnsafePointer<UInt8>,

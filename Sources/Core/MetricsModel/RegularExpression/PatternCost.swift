@@ -56,8 +56,9 @@ package struct PatternCost {
 
     /// Whether the pattern is cheap enough to compile.
     ///
-    /// The syntax tree must stay within ``maximumTreeSize``, and the optional elements must not cost more time than one
-    /// chain of length ``maximumChain``.
+    /// The syntax tree must stay within ``maximumTreeSize``, and the optional elements must not take longer to compile
+    /// than one chain of length ``maximumChain``. That time is estimated as the number of optional elements times the
+    /// length of the longest chain.
     package var isAcceptable: Bool {
         expandedSize <= Self.maximumTreeSize
             && whole.optionalCount * whole.chain <= Double(Self.maximumChain * Self.maximumChain)

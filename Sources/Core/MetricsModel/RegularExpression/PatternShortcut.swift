@@ -1,4 +1,4 @@
-/// Matches a regular expression that consists of literals and gaps (`.*` or `.+`) without RE2.
+/// A matcher that replaces RE2 for regular expressions that consist of literals and gaps (`.*` or `.+`).
 ///
 /// Matching reads bytes without copying them, allocates nothing and needs no reference counting.
 ///

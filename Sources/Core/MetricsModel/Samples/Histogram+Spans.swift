@@ -18,7 +18,8 @@ extension Histogram.Buckets {
                 spans.append((.max, 0))
                 gap -= Int64(Int32.max)
             }
-            // The remaining gap fits into `Int32`, because at most 2 × `Int32.max` buckets lie between two indexes.
+            // At most 2 × `Int32.max` buckets lie between two indexes. So after at most one span of length 0, the
+            // remaining gap fits into `Int32`.
             spans.append((Int32(gap), 1))
         }
         return spans

@@ -1,4 +1,4 @@
-/// The properties that encodings need to store a histogram losslessly.
+/// Sizes, checks and comparisons that help encodings store a histogram losslessly.
 extension Histogram {
     /// The maximum ``elementCount`` of one histogram, a hundred times what clients usually send.
     public static let maximumElementCount = 1 << 14
