@@ -8,7 +8,9 @@ package struct OTLPCounts: Sendable, Equatable {
     package internal(set) var refusedPoints = 0
     /// The number of samples made from the translated points, excluding `target_info`.
     package internal(set) var samples = 0
-    /// A warning about the first problem that caused no data point to be lost, such as a dropped exemplar.
+    /// The first warning of the translation.
+    ///
+    /// A warning reports a problem that does not lose a data point, such as a dropped exemplar.
     package internal(set) var warning: String?
     /// A few non-delta points from each of the request's first resources.
     ///

@@ -29,8 +29,8 @@ struct PartKeys: ~Copyable {
     private var knownBounds: [UInt64: Bytes] = [:]
     private var texts = TextArena()
 
-    /// - Parameter point: The canonical series key of the data point, with a metric name. It must stay valid until the
-    ///   next call.
+    /// - Parameter point: The canonical series key of the data point, including its metric name. The key must stay
+    ///   valid until the next call of this method.
     mutating func begin(point: Bytes, boundName: StaticString) {
         self.point = point
         self.boundName = Bytes(boundName)

@@ -15,9 +15,9 @@ struct LabelNamer: ~Copyable {
     mutating func name(of key: Bytes, in arena: inout TextArena) throws(Fault) -> Bytes {
         guard !key.isEmpty else { throw .refused(.invalidAttributeName(key)) }
         guard escapes else { return key }
-        // Write `key_` before the name, so that a prefix can be added without moving the name. A name that begins with
-        // a digit gets the prefix `key_`. A name whose leading underscore is sanitised gets the prefix `key`. Other
-        // names get no prefix.
+        // Some names need a prefix: `key_` if the name begins with a digit, or `key` if its leading underscore is
+        // sanitised. Always start the buffer with `key_`, so that adding a prefix does not move the name. For a name
+        // that needs no prefix, the result omits these four bytes.
         escaped.removeAll()
         escaped.append(literal: "key_")
         let start = escaped.count

@@ -73,7 +73,7 @@ struct DeltaSums: ~Copyable {
         histograms[index] = total
     }
 
-    /// Adds an exemplar to the sum of the last delta.
+    /// Attaches an exemplar to the sum that the most recent delta was added to.
     mutating func add(_ exemplar: Exemplar) { sums[lastPosition].exemplars.append(exemplar) }
 
     /// Removes and returns the sums, sorted by time; their keys and histogram indexes stay valid.

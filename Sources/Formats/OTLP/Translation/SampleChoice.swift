@@ -5,7 +5,7 @@ internal import RemoteWrite
 ///
 /// The points are used to detect series that have several senders. Half of the chosen series are always the same, so
 /// that even senders that write rarely are detected. The other half changes every few minutes, so that each series is
-/// chosen sooner or later. The timestamps of the points determine when it changes.
+/// chosen sooner or later. That half changes according to the points' timestamps, not the local clock.
 struct SampleChoice {
     /// The points with the lowest ranks so far, in ascending order; a rank is derived from the hash of the series.
     private struct Ranking {

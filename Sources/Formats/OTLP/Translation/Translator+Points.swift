@@ -5,10 +5,9 @@ internal import RemoteWrite
 extension Translator {
     private typealias Timing = SeriesOutput.Timing
 
-    /// The maximum time in milliseconds from a point's start time to its timestamp for which a sample of 0 is added at
-    /// the start time, as in Mimir.
+    /// The maximum age in milliseconds of a series that gets a sample of 0 at its start time, as in Mimir.
     ///
-    /// A series that started earlier is assumed to have been sent before.
+    /// The age is the point's timestamp minus its start time. An older series is assumed to have been sent before.
     private static var maximumAgeForZero: Int64 { 300_000 }
 
     /// Adds all samples of the point, or none if it is refused.
@@ -84,8 +83,8 @@ extension Translator {
             let bound = bucket < boundCount ? point.bounds[bucket] : infinity
             below = bucket < boundCount ? below + Double(point.counts[bucket]) : Double(point.count)
             try add(partKeys.key(bound: bound, position: bucket, budget: &budget), below, timing)
-            // Stop at the first bound of +Inf. If the client has sent +Inf as an explicit bound, that bound comes
-            // before the loop's final iteration.
+            // The loop's final iteration adds the +Inf bucket. If the client has sent +Inf as an explicit bound, stop
+            // at that bound instead, so that the bucket is not added twice.
             let isLast = bound == infinity
             while nextExemplar < exemplars.count, isLast || exemplars[nextExemplar].bucket == bucket
             {

@@ -1,8 +1,9 @@
 /// A float that is stored as its XOR with the previous value (Gorilla paper, section 4.1.2).
 struct XORValue {
     var pattern: UInt64 = 0
-    /// The number of significant bits of the XOR; together with `trailing`, the number of trailing zeros, it forms the
-    /// current window.
+    /// The number of bits in the current window, which is the part of the XOR that is stored.
+    ///
+    /// `trailing` is the number of zero bits that follow the window.
     private var width = 64
     private var trailing = 0
 

@@ -108,7 +108,8 @@ package struct LogSegmentReader: ~Copyable {
         let data = UnsafeRawBufferPointer(rebasing: page[Self.headerSize..<size])
         let checksum = UInt32(bigEndian: page.loadUnaligned(fromByteOffset: 3, as: UInt32.self))
         guard CRC32C.checksum(of: data) == checksum else {
-            // If only zeros follow, treat the record as torn: a crash can leave zeros in place of the last write.
+            // A crash can leave zeros in place of the last write. So if the file has only zeros from the fragment's
+            // last byte on, treat the record as torn instead of reporting a wrong checksum.
             guard try isZero(from: start + size - 1) else {
                 throw damage("the checksum of a fragment is wrong", at: start)
             }
