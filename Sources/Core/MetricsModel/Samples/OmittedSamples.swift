@@ -8,8 +8,9 @@ public struct OmittedSamples: Sendable, Equatable {
     public var count: Int
     /// The amount that the omitted samples add to the result of `changes` or `resets`.
     ///
-    /// These functions count pairs of consecutive samples. The amount is relative to counting only the kept samples. It
-    /// is 0 unless the read asked for ``SummaryFact/changes`` or ``SummaryFact/resets``.
+    /// These functions count pairs of consecutive samples. Their result for all samples is their result for the kept
+    /// samples plus this amount. The amount is 0 unless the read asked for ``SummaryFact/changes`` or
+    /// ``SummaryFact/resets``.
     public var pairCount: Int
 
     public init(after: Int64, count: Int, pairCount: Int = 0) {

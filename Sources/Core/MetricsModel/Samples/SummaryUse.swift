@@ -56,10 +56,11 @@ package struct SummaryUse: Sendable, Hashable {
         package static let resets = Needs(rawValue: 1)
         /// The second-to-last sample of each window, which `irate` and `idelta` need.
         package static let pairs = Needs(rawValue: 2)
-        /// The sum of the omitted samples.
+        /// The sum of the omitted samples, which `sum_over_time` and `avg_over_time` need.
         ///
-        /// If the read's ``SummaryFact`` is `nothing`, each run of omitted samples is returned as one extra sample that
-        /// holds their sum. Samples are omitted only if their sum is exact in any order of addition.
+        /// These functions read with ``SummaryFact/nothing``. With this option set, a read with that fact replaces each
+        /// run of omitted samples by one sample that holds their sum. It omits a run only if the sum is exact in any
+        /// order of addition.
         package static let sums = Needs(rawValue: 4)
         /// The start timestamps; with this option, samples are omitted only where the start timestamp does not change.
         package static let starts = Needs(rawValue: 8)
@@ -92,10 +93,9 @@ package struct SummaryUse: Sendable, Hashable {
         return areFew ? times.sorted() : nil
     }
 
-    /// The longest ``SummarySlot`` whose summaries are sufficient for the query from `first` to `last`; nil if there is
-    /// none.
+    /// The longest ``SummarySlot`` whose summaries can replace the samples between the times `first` and `last`.
     ///
-    /// Summaries with shorter slots are then sufficient too.
+    /// Summaries with shorter slots can then replace these samples too. Returns nil if no slot length suits the query.
     package func longestSlot(from first: Int64, to last: Int64) -> SummarySlot? {
         guard needs.isDisjoint(with: [.sums, .starts]), SummarySlot.times.contains(first),
             SummarySlot.times.contains(last)

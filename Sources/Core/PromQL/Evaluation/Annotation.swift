@@ -181,7 +181,8 @@ extension HistogramNotes {
         ]
         return kinds.filter { contains($0.0) }.map { _, kind in
             switch kind {
-            // These texts name no metric, so two metrics must give equal annotations.
+            // The messages of these kinds do not mention a metric. Omit the name, so that the annotations of different
+            // metrics compare equal and are merged.
             case .conflictingResets, .reconciledBounds: Annotation(kind)
             default: Annotation(kind, metricName: metricName)
             }

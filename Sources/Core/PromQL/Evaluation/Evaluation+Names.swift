@@ -40,7 +40,8 @@ extension Evaluation {
             try stop.count(column.values.count)
             let hash = column.labels.key.withUnsafeBufferPointer { HashSlots.hash($0) }
             if let index = slots.number(hash: hash, { result[$0].labels == column.labels }) {
-                // The merged column also has a slot for each step between the two columns.
+                // If there is a gap between the steps of the two columns, the merged column needs a slot for each step
+                // in the gap. Charge the budget for those slots.
                 let (known, count) = (result[index].steps, column.values.count)
                 let end = max(known.upperBound, column.steps.upperBound)
                 let stepCount = end - min(known.lowerBound, column.firstStep)

@@ -34,8 +34,8 @@ extension Evaluation {
     ///
     /// NaN ranks after all other values. If values are equal, the earlier element is chosen.
     ///
-    /// The result lists the elements group by group, in the order in which they are first selected. If the query has a
-    /// single step, each group is therefore sorted by value.
+    /// The result lists the elements group by group, in the order in which they are first selected. Each step selects
+    /// its elements in order of rank, so a query with a single step returns each group sorted by value.
     func extremes(
         _ columns: [SeriesColumn],
         _ groups: [AggregationGroups.Group],

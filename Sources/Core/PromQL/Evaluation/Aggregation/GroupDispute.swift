@@ -81,7 +81,9 @@ struct GroupDispute {
 }
 
 extension Evaluation {
-    /// Computes the elements of the groups with a ``GroupDispute`` a second time, and adds the annotations.
+    /// Determines the annotations of each ``GroupDispute`` and adds them to the query's annotations.
+    ///
+    /// The aggregation has not kept its input elements, so the elements of the disputed groups are computed again.
     ///
     /// - Parameter disputes: The disputes, keyed by slot: `group * grid.count + step`.
     func settle<Fold: GroupFold>(

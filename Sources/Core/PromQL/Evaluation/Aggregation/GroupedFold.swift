@@ -97,7 +97,8 @@ struct GroupedFold<Fold: GroupFold>: Sendable {
     /// One column for each group that has a value.
     ///
     /// - Parameters:
-    ///   - disputes: Gets an entry for each slot whose annotations need a second pass.
+    ///   - disputes: Gets an entry for each slot whose annotations depend on the label order of the group's elements;
+    ///     see ``GroupDispute``.
     ///   - place: The position in the query that annotations point to.
     ///   - finish: Computes the final result from the accumulated value, such as its square root.
     func columns(

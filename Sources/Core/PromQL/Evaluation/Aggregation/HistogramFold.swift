@@ -89,7 +89,8 @@ struct HistogramFold: Sendable {
     ///
     /// - Parameters:
     ///   - float: The result of its floats; absent if there are none.
-    ///   - disputes: Gets an entry for a slot whose annotations need a second pass.
+    ///   - disputes: Gets an entry for a slot whose annotations depend on the label order of the group's elements;
+    ///     see ``GroupDispute``.
     ///   - place: The position in the query that annotations point to.
     func result(
         _ slot: Int,

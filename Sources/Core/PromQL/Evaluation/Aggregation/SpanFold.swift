@@ -70,7 +70,7 @@ final class SpanFold<Fold: GroupFold>: Sendable {
         }
     }
 
-    /// Charges the budget for a part that another querier has computed.
+    /// Charges the budget for a partial result that another querier has computed.
     func charge(_ part: Part) throws(EvaluationError) {
         try charge(groups: part.groupCount, labelSize: part.labelSize)
         try budget.charge(0, extraSize: part.histogramSize)

@@ -74,7 +74,8 @@ extension Evaluation {
     ) throws(EvaluationError) -> [SeriesColumn] {
         var ranks: [ByteString: Int] = [:]
         for (rank, name) in names.enumerated().reversed() { ranks[ByteString(name)] = rank }
-        // A key lists only the labels that its element has, so that its size does not depend on the number of names.
+        // A label's rank is its position in `names`. An element's sort key has entries only for the labels that the
+        // element has, so that a long list of `names` does not make every key long.
         let keyed = try control.compactMap(columns) { column in
             var key: [(rank: Int, value: String)] = []
             for (name, value) in column.labels.pairs {
@@ -84,7 +85,8 @@ extension Evaluation {
         }
         return try control.sorted(keyed) { left, right in
             for (first, second) in zip(left.1, right.1) {
-                // An element that lacks a label comes before the elements that have it.
+                // If the ranks differ, the element with the higher rank lacks the label with the lower rank. An element
+                // that lacks a label comes before the elements that have it.
                 guard first.rank == second.rank else { return first.rank > second.rank }
                 guard first.value.hasSameBytes(as: second.value) else {
                     return NaturalOrder.precedes(first.value, second.value)

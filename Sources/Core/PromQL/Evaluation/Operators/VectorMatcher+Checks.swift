@@ -46,7 +46,8 @@ extension VectorMatcher {
             var isTaken = [Bool](repeating: false, count: isActive.count)
             for index in manyIndexes {
                 let isMixed = hasHistograms(many[index], oneIndexes)
-                // A step with histograms searches the partners.
+                // With histograms, `areCompatible` searches `oneIndexes` at every step, so the work that is counted
+                // for the stop check grows with the number of steps.
                 try stop.count(oneIndexes.count * (isMixed ? many[index].steps.count : 1))
                 for step in many[index].steps
                 where many[index].isPresent(at: step) && isActive[step]

@@ -3,7 +3,7 @@ internal import MetricsModel
 /// Arithmetic and comparisons between two instant vectors.
 ///
 /// The "many" side is the right operand with `group_right`, and otherwise the left operand. The other operand is the
-/// "one" side. At any step, no two of its elements may have the same values for the matching labels.
+/// "one" side. At any step, no two elements of the "one" side may have the same values for the matching labels.
 struct VectorMatcher {
     let operation: BinaryOperator
     let returnsBool: Bool
@@ -253,7 +253,8 @@ struct VectorMatcher {
             }
             guard let value = outcome.value else { continue }
             if case .histogram(let histogram) = value {
-                // An operand may repeat one histogram at many steps, but each result has buckets of its own.
+                // An operand can share the buckets of one histogram among many steps, but arithmetic allocates new
+                // buckets at each step. The results can thus need far more memory than the operands, so charge for it.
                 listSize += histogram.listSize(after: builder.histograms.last ?? nil)
                 try listMemory.cover(listSize)
             }
