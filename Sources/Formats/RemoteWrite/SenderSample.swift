@@ -7,12 +7,12 @@ package struct SenderSample: Sendable, Equatable {
     package var time: Int64
     /// The start timestamp; 0 if the series is not cumulative.
     package var start: Int64
-    /// The attributes of the resource in the form of a series key, but in the order sent.
+    /// The OTLP resource attributes of the sender, encoded like a series key but not sorted.
     package var attributes: [UInt8] = []
-    /// The index of the sampling period in which this series was picked for the check; nil if it is always picked.
+    /// The index of the period for which this series was picked; nil if the series is picked in every period.
     ///
-    /// Only a few series of each resource are checked for having several senders. Half of these series are always the
-    /// same, and the other half is picked anew in each period.
+    /// Only a few series of each OTLP resource are picked to be checked for several senders. Half of the picks never
+    /// change. The other half changes with each period, which lasts a few minutes.
     package var period: Int64?
 
     package init(labels: Labels, time: Int64, start: Int64) {

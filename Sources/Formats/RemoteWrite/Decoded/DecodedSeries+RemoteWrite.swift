@@ -10,8 +10,9 @@ extension DecodedSeries {
 
     /// Checks that the label bytes of `rows` contain no protobuf fields other than labels.
     ///
-    /// The fast path assumes this without parsing the labels. The caller need not check a row whose fingerprint is
-    /// already known. If a row has other fields among its labels, the whole request is read again, field by field.
+    /// The decoder's fast path hashes label bytes without parsing them, and assumes that they contain only labels. If
+    /// that is not true of one of `rows`, this method reads the whole request again, field by field. The caller need
+    /// not pass a row whose fingerprint matches an existing series, because its label bytes equal that series' key.
     ///
     /// - Parameter limits: The limits that the request was read with.
     /// - Returns: Whether the request was read again, in which case all rows may have changed.

@@ -47,7 +47,9 @@ extension DecodedWriteRequest {
         return true
     }
 
-    /// Hashes the labels of the rows that have no fingerprint yet because they were parsed field by field.
+    /// Computes the fingerprints of the rows that have none yet.
+    ///
+    /// The fast path hashes each row that it appends, but the field-by-field parser does not.
     mutating func completeFingerprints(_ seed: TenantSeed, in body: UnsafeRawBufferPointer) {
         for row in fingerprints.count..<rows.count {
             fingerprints.append(withKey(ofRow: row, in: body) { Fingerprint(seed: seed, key: $0) })

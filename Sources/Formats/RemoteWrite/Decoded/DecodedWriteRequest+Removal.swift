@@ -1,6 +1,6 @@
 internal import MetricsModel
 
-/// Removing a label from series keys, and reading some labels, before the keys are hashed.
+/// Methods that remove or read individual labels of series keys before the keys are hashed.
 extension DecodedWriteRequest {
     /// Removes the label `name` from all rows, in place.
     ///

@@ -2,7 +2,8 @@ internal import CHashing
 
 /// A remote-write 1.0 series in the layout that Prometheus sends: labels followed by exactly one sample.
 ///
-/// Only the first byte and the sample are parsed, which is five times as fast as parsing each field.
+/// Only the tag of the first label and the sample at the end are read; the bytes between them are assumed to be labels.
+/// This is five times as fast as parsing each field.
 struct ScrapedSeries {
     /// The byte range before the sample; it may contain other fields among the labels.
     let labels: Range<Int>

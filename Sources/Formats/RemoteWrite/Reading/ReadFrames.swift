@@ -10,7 +10,7 @@ package struct ReadFrames {
     package static let maximumSize = 64 << 20
     /// The maximum number of bytes of the varint that begins a frame.
     private static let maximumHeaderSize = 5
-    /// The maximum number of bytes of an error text that are shown.
+    /// The size in bytes to which an error message from the server is truncated.
     private static let maximumTextSize = 1000
 
     package init() {}

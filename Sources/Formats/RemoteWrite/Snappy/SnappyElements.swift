@@ -13,7 +13,7 @@ enum SnappyElements {
 
     /// - Parameters:
     ///   - target: A buffer of the decompressed size plus ``slack`` bytes.
-    /// - Returns: Whether the elements are valid and fill the target exactly.
+    /// - Returns: Whether the elements are valid and produce exactly the decompressed size.
     static func decompress(
         _ source: UnsafeRawBufferPointer,
         into target: UnsafeMutableRawBufferPointer
@@ -76,9 +76,9 @@ enum SnappyElements {
         }
     }
 
-    /// Decompresses one element, without touching a byte after it.
+    /// Decompresses one element on the slow path, which reads and writes no excess bytes.
     ///
-    /// - Returns: Whether it is valid.
+    /// - Returns: Whether the element is valid.
     private static func anyElement(
         _ from: inout UnsafeRawPointer,
         _ sourceEnd: UnsafeRawPointer,

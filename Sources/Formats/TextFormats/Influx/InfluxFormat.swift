@@ -14,7 +14,7 @@ package final class InfluxFormat: WriteFormat {
         /// The number of the line with the first skipped field, starting at 1.
         package let line: Int
 
-        /// One line of ASCII for the client.
+        /// The warning that tells the client about the skipped fields, as one line of ASCII text.
         package var note: String {
             "string fields cannot be stored: skipped \(count), the first in line \(line)"
         }
@@ -53,15 +53,18 @@ package final class InfluxFormat: WriteFormat {
         return !parser.fields.isEmpty
     }
 
-    /// Returns the size in bytes of the faulty point with which `text` begins; nil if one of its quotes is wrong.
+    /// Returns the size in bytes of the invalid point at the start of `text`.
+    ///
+    /// Returns nil if a quote in the point is missing or not escaped, because the end of the point is then uncertain.
     package static func sizeOfFaultyPoint(in text: TextBytes) -> Int? {
         let extent = InfluxPointExtent(from: TextCursor(text))
         return extent.hasWrongQuotes ? nil : extent.end
     }
 
-    /// Returns where the point begins whose string field is still open at the end of `text`; nil if there is none.
+    /// Returns the offset of the last point if that point may continue beyond the end of `text`; otherwise nil.
     ///
-    /// A reader that cuts a file into parts must not cut such a point, because a string field may contain line feeds.
+    /// A string field may contain line feeds, so a point with an unclosed string may continue in the next line. A
+    /// reader that splits a file into parts must keep all lines of that point in one part.
     package static func startOfOpenPoint(in text: TextBytes) -> Int? {
         guard text.contains(UInt8(ascii: "\"")) else { return nil }
         var parser = InfluxLineParser(maximumLabels: WriteRequestLimits().maximumLabels)
@@ -152,7 +155,8 @@ package final class InfluxFormat: WriteFormat {
                         && clashes.note(key: $0, time: time, timestampText: parser.timestampText)
                 }
                 guard !isClash else {
-                    // Keys of refused samples count too, because building them takes the same time.
+                    // The key of a refused sample also counts towards `limits.maximumKeyBytes`, because it takes as
+                    // long to build as the key of an accepted sample.
                     refusedKeySize += key.count
                     try series.checkKeys(limits, adding: refusedKeySize)
                     series.refuse(
@@ -192,7 +196,8 @@ package final class InfluxFormat: WriteFormat {
         func lineFeeds(before end: Int) -> Int { text[start..<end].count { $0 == .lineFeed } }
         // The last byte is left out, because a line feed at the end of the text begins no further line.
         let lineCount = 1 + lineFeeds(before: max(start, min(extent.end, text.count - 1)))
-        // If a quote is wrong, each line may have been meant as a point.
+        // If a quote is missing or not escaped, the skipped lines may have been meant as separate points, so count one
+        // refused sample for each line.
         let refused = extent.hasWrongQuotes ? lineCount : 1
         series.refuse(
             samples: refused,

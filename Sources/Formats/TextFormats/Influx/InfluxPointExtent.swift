@@ -12,11 +12,13 @@ struct InfluxPointExtent {
 
     /// Finds the end of the point that begins at the cursor.
     ///
-    /// A string begins at each `="`, even among the tags, because the fault may be that the tags do not end.
+    /// Each `="` is treated as the start of a string. This also applies among the tags, because the point may lack the
+    /// space that separates its tags from its fields.
     ///
-    /// If a string is not followed by the end of its value, one of its quotes is missing or not escaped. Each later
-    /// quote of the point then opens or closes a string. If such a string does not end in its own line, the scanner
-    /// cannot tell strings from points any more, so the point takes the rest of the text.
+    /// A string must be followed by a comma, a blank or the end of the line. Otherwise a quote is missing or not
+    /// escaped, and from there on every unescaped quote is treated as opening or closing a string. If the faulty string
+    /// or a later one does not end in the line in which it begins, strings can no longer be told from points. The point
+    /// then extends to the end of the text.
     init(from start: TextCursor) {
         var cursor = start
         var (isOpen, hasWrongQuotes) = (false, false)
