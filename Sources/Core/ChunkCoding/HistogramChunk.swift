@@ -57,9 +57,10 @@ public enum HistogramChunk {
         out.fillStarts()
     }
 
-    /// Appends the wanted samples and the samples around possible counter resets, and records the gaps in `omitted`.
+    /// Decodes a chunk, but appends only the wanted samples and the samples around possible counter resets.
     ///
-    /// After an error the columns may be inconsistent and must be discarded.
+    /// Each run of skipped samples is recorded in `omitted`. After an error the columns may be inconsistent and must be
+    /// discarded.
     ///
     /// - Parameter wanted: Given the chunk's timestamps, returns the index ranges to keep. They must include the first
     ///   and the last sample.

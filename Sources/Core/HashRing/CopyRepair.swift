@@ -12,7 +12,10 @@ package struct CopyRepair: Sendable {
             ///
             /// ``DeadMembers`` can remove the member once the other members have done this flush.
             case removal
-            /// The member accepts writes again after a crash, or after a period with too few members for full replication.
+            /// A member that has missed writes now accepts them.
+            ///
+            /// Either the member is back after a crash, or it began to accept writes while the ring had too few members
+            /// for full replication.
             case arrival
             /// Distributors cannot reach a member although it sends heartbeats.
             case disconnection
@@ -53,7 +56,10 @@ package struct CopyRepair: Sendable {
     private var sightings: [String: Sighting] = [:]
     /// Whether writes were fully replicated at the last read of the ring; nil if they have never been.
     private var hadAllCopies: Bool?
-    /// The pending flushes: for each cause, the earliest and the latest time at which a flush is due.
+    /// The due times of the pending flushes, by cause.
+    ///
+    /// A cause can occur several times before its flush. The range then runs from the earliest due time to the latest.
+    /// If a flush happens before the latest due time, a second flush stays pending for that time.
     private var needs: [Cause: ClosedRange<Int64>] = [:]
     private var lastFlushes: [Cause: Int64] = [:]
     /// For each live member, the times of the first and the last report that writes did not reach it.

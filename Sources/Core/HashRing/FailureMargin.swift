@@ -32,8 +32,8 @@ package struct FailureMargin: Sendable, Equatable {
                 && ($0.isSilent || !$0.member.state.takesReads || $0.member.gap != nil
                     || unreachable.contains($0.member.instance))
         }
-        // `writing` excludes unreachable members too. Distributors keep sending writes to such a member until its
-        // heartbeat times out, and those writes fail.
+        // An unreachable member does not count towards `writing`, even if its heartbeat is recent. Distributors keep
+        // sending writes to that member until its heartbeat times out, but those writes fail.
         count = min(
             min(writing, replicationFactor) - quorum.write,
             quorum.missingReadsTolerated - missing

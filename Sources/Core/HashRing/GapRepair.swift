@@ -36,8 +36,9 @@ public struct GapRepair: Sendable {
     private var state: State {
         didSet { waitingTenants = nil }
     }
-    /// The only tenants whose missing samples may not be in blocks yet; nil if there is no gap, or if the gap affects
-    /// all tenants.
+    /// The tenants that the gap still affects, because their missing samples may not be in blocks yet.
+    ///
+    /// The value is nil if there is no gap, or if the gap affects all tenants.
     package private(set) var waitingTenants: Set<String>?
     /// Whether the replay has skipped parts of the log.
     private var isDamaged = false
@@ -177,7 +178,8 @@ public struct GapRepair: Sendable {
         guard recordedLoss.map({ now - $0.at >= lossDelay }) ?? true,
             let unstored = replicas.tenantsWithUnstoredSamples(olderThan: gap.endAge - writeMargin)
         else { return effects }
-        // Samples that were in blocks at an earlier read of the ring are still there.
+        // The set of waiting tenants can only shrink. If an earlier read of the ring showed that a tenant's missing
+        // samples were in blocks, they are still in blocks now.
         let waiting = unstored.intersection(waitingTenants ?? unstored)
         if waiting.isEmpty { state = .complete } else { waitingTenants = waiting }
         return effects

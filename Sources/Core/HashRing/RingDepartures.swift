@@ -13,7 +13,8 @@ public struct RingDepartures: Sendable {
     private var departed: [Name: Int64] = [:]
     /// The time of the latest departure that is not recorded in `departed`.
     ///
-    /// Departures before the first read of the ring are unknown, so that read sets the value to its own time.
+    /// Departures before the first read of the ring are unknown. The value therefore starts as the time of the first
+    /// read.
     private var unnamed = Int64.max
     private var isFirst = true
 
@@ -60,6 +61,8 @@ public struct RingDepartures: Sendable {
         }
     }
 
-    /// The time in milliseconds since which no member has left the ring, not counting members that have returned.
+    /// The latest time, in milliseconds, at which a member may have left the ring.
+    ///
+    /// The departure of a member that has since returned is ignored.
     public var knownSince: Int64 { max(unnamed, departed.values.max() ?? .min) }
 }

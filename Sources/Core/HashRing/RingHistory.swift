@@ -97,12 +97,13 @@ public struct RingHistory: Sendable {
         case long = 2
     }
 
-    /// The look-back period for writes, which covers every member that an up-to-date process may still write to.
+    /// Returns the look-back period for finding the members to which an up-to-date process may still send writes.
     ///
-    /// A process is up to date if its copies of the ring and the limits are no older than the lag minus `margin`.
+    /// The period ends at `now`, and its length is `lag` minus the margin. A process is up to date if its copies of the
+    /// ring and the limits are no older than that length.
     ///
-    /// - Returns: nil if this process has not watched the ring for the whole look-back, and the store has not reported
-    ///   when each member became eligible for shards.
+    /// - Returns: nil if the period's shards are unknown. They are known if this process has watched the ring for the
+    ///   whole period, or if the store has reported when each member became eligible for shards.
     package func lookBackOfWrites(on ring: HashRing, at now: Int64, margin: Margin) -> LookBack? {
         let since = now - lag + lag / 8 * margin.rawValue
         guard let began else { return nil }
@@ -124,7 +125,8 @@ public struct RingHistory: Sendable {
 extension RingHistory.LookBack {
     /// The members that may hold unflushed samples of a tenant; nil if all members may.
     ///
-    /// - Parameter shard: The tenant shard, with the largest size that was in force since ``since``.
+    /// - Parameter shard: The tenant shard. Its size must be the largest that the tenant has had from the time
+    ///   ``since`` until now.
     /// - Returns: Indexes in the ring's list of members, ascending.
     public func readers(
         of shard: ShuffleShard,

@@ -244,8 +244,8 @@ public struct RingMembership: Sendable {
             // was gone.
             return effects + (phase == .unregistering ? unregister() : beat())
         }
-        // A new member stores no tokens in its row until it can answer queries. Queriers ignore a pending row without
-        // tokens, so they do not count the member as missing in the meantime.
+        // A new member sends no heartbeat until it can answer queries, so its row stays pending and has no tokens.
+        // Queriers ignore such a row, and therefore do not count the member as missing in the meantime.
         isNewcomer = row.tokens.isEmpty && timing.joinMilliseconds > 0
         guard !isNewcomer else { return effects + serveIfReady() }
         member.state = .joining

@@ -1,8 +1,8 @@
 /// The tenants whose flushes fail on a member, and how far that member has flushed all other tenants.
 ///
-/// ``RingMember/unstoredAge`` keeps growing while the flushes of even one tenant fail. After a member has died or lost
-/// its log, this record lets the other tenants' queries stop counting that member as missing before those flushes
-/// succeed.
+/// If a member dies or loses its log, queries count it as missing until the remaining members have flushed their copies
+/// of its samples. ``RingMember/unstoredAge`` shows that progress, but it keeps growing while the flushes of even one
+/// tenant fail. With this record, the queries of all other tenants need not wait for the failing flushes.
 package struct StalledFlushes: Sendable, Equatable {
     /// The names of the tenants, sorted; there are between 1 and ``maximumTenants``.
     package var tenants: [String]

@@ -12,8 +12,8 @@ public enum TokenChoice {
     /// Returns unused tokens for a new member, in ascending order.
     ///
     /// The first member of a zone gets one token at a random place in each of `count` equal arcs. A later member
-    /// acquires its share one token at a time. Each token takes a piece of the largest arc of the zone's member that
-    /// currently owns the largest share.
+    /// acquires its share one token at a time. For each token, the algorithm finds the member of the zone that
+    /// currently owns the largest share, and takes a piece of that member's largest arc.
     ///
     /// That procedure is deterministic, so two members that join at the same time would get the same tokens, and one of
     /// them would get no series. To prevent this, a member places its tokens randomly, like a first member, if it sees

@@ -133,8 +133,8 @@ extension Head {
         windows.note(timestamp, segment: segment, settings)
         counts.samples += 1
         // Closing the out-of-order samples into a chunk walks the series' chunk list, which is slow if the list is
-        // long. A series that has a lookup table is likely to have a long list, so it collects 16 times as many samples
-        // before they are closed.
+        // long. A series gets a table in ``SampleLookup`` only after a slow search of that list, so a series with a
+        // table probably has a long list. That series therefore collects 16 times as many samples before closing them.
         let count = outOfOrder[number]?.count ?? 0
         if count >= settings.samplesPerChunk,
             count >= 16 * settings.samplesPerChunk || lookup.completeThrough(key) == .min

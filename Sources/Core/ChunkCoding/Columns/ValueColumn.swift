@@ -284,8 +284,8 @@ public enum ValueColumn {
 
     /// Whether the column may contain staleness markers, according to its header.
     ///
-    /// A staleness marker is a NaN. Only a constant column can hold a NaN without listing it as an exception, which
-    /// sets a flag in the header.
+    /// A staleness marker is a NaN. The decimal and XOR encodings store a NaN as an exception, and a flag in the header
+    /// shows whether there are exceptions. Only a constant column can hold a NaN without that flag.
     package static func mayHaveMarkers(_ bytes: Span<UInt8>) -> Bool {
         guard bytes.count > 0 else { return true }
         let header = bytes[0]

@@ -23,7 +23,7 @@ extension Head {
     /// first.
     ///
     /// For each series, the cut remembers how far the previous read got in the chunk list, and the next read continues
-    /// from there. Otherwise, reading a window would walk past the chunks of all newer windows.
+    /// from there. This saves each read from walking past the chunks of all newer windows.
     ///
     /// - Parameters:
     ///   - count: The maximum number of series to look at.

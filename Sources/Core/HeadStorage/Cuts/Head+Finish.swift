@@ -22,7 +22,7 @@ extension Head {
         finishing = FinishingCut(cut: cut, idleBefore: idle ?? cut.before)
     }
 
-    /// Begins to remove idle series without samples from memory, without a cut.
+    /// Begins to remove series that are idle and have no samples in memory; no cut is needed for this.
     ///
     /// - Parameter idle: A series is removed if its newest sample was before this time (ms); see
     ///   ``startFinishing(_:removingSeriesIdleSince:)``.
@@ -60,8 +60,9 @@ extension Head {
         return false
     }
 
-    /// Continues to build a label index that holds only live series, and replaces the old one when it is
-    /// complete.
+    /// Continues to build a new label index that holds only live series.
+    ///
+    /// Once the new index is complete, it replaces the old one.
     ///
     /// - Returns: Whether there is more to do.
     private mutating func rebuildLabels(limit: Int) -> Bool {
