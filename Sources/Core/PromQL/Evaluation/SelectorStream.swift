@@ -119,7 +119,9 @@ final class SelectorStream: ElementStream {
         column.setFloats(first < 0 ? 0..<0 : first..<last + 1)
     }
 
-    /// Finds the newest sample for each step, for series with histograms or if `content` is a timestamp.
+    /// Finds the newest float or histogram within the lookback for each step.
+    ///
+    /// This method is used instead of `newestFloats` if the series has histograms or if `content` asks for a timestamp.
     private func newest(_ memory: EvaluationMemory, _ index: Int) throws(EvaluationError) {
         let samples = memory.samples
         memory.column.removeAll()
@@ -323,7 +325,9 @@ extension EvaluationMemory {
         }
     }
 
-    /// Reads a series from a source with summaries into ``samples``, and the runs of omitted samples into ``omitted``.
+    /// Reads a series from a source whose summaries may omit samples.
+    ///
+    /// The samples that remain go into ``samples``, and ``omitted`` describes each run of omitted samples.
     func read(
         _ index: Int,
         of source: any SeriesSource,

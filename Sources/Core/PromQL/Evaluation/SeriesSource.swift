@@ -67,7 +67,9 @@ public protocol SeriesSource: Sendable {
         omitted: inout [OmittedSamples]
     ) throws
 
-    /// Reads the floats of a series without decoding their timestamps, if the series has only plain floats.
+    /// Reads the floats of a series without decoding their timestamps.
+    ///
+    /// This is possible only if the series has neither histograms nor start timestamps.
     ///
     /// Timestamps take as long to decode as values. All series of a scrape have the same timestamps, so the caller can
     /// decode them once and reuse them.
@@ -76,7 +78,7 @@ public protocol SeriesSource: Sendable {
     ///   - values: Replaced by the floats.
     ///   - times: Replaced by the encoded timestamps; equal bytes imply equal timestamps.
     ///   - accept: Returns whether the caller can use these values and encoded timestamps.
-    /// - Returns: false if the series has to be read as a whole.
+    /// - Returns: false if the caller must instead read the series with its decoded timestamps.
     func readValues(
         _ index: Int,
         into values: inout [Double],

@@ -78,7 +78,8 @@ final class StepColumn {
         let oldSize = listSize + MemoryLayout<Histogram?>.stride * old.count
         (span, histograms, listSize) = (0..<0, [], oldSize)
         defer { listSize -= oldSize }
-        // Appending at a step changes no float of a later step.
+        // The loop can read and overwrite `values` in place, because appending at a step does not change the floats of
+        // later steps.
         for step in steps {
             let value: SampleValue
             if !values[step].isAbsent {

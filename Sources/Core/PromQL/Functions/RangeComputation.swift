@@ -15,7 +15,7 @@ enum RangeComputation: Sendable {
     /// A result that is defined in the same way for floats and histograms, such as the number of samples or the last
     /// sample.
     case samples(SampleFact)
-    /// A function of floats that computes each window by itself.
+    /// A function of floats that computes each window independently of the other windows.
     ///
     /// Histograms are ignored.
     case window(@Sendable (Window) -> Double)

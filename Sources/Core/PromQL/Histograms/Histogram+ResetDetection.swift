@@ -3,9 +3,9 @@ public import MetricsModel
 extension Histogram {
     /// Whether the counter was reset between `previous` and this histogram, which follows it in the series.
     ///
-    /// The hints `reset` and `notReset` are trusted. Without such a hint, every decrease of a count is a reset. A
-    /// change of layout is also a reset if a running counter never makes that change, such as raising the schema or
-    /// lowering the zero threshold.
+    /// The hints `reset` and `notReset` are trusted. Without such a hint, every decrease of a count is a reset. Some
+    /// changes of the bucket layout also imply a reset, because a running counter never makes them. Examples are a
+    /// higher schema and a lower zero threshold.
     public func isReset(after previous: Histogram) -> Bool {
         switch resetHint {
         case .reset: return true

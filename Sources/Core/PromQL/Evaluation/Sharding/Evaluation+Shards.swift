@@ -34,7 +34,9 @@ extension Evaluation {
         }
     }
 
-    /// Computes the partial result of an aggregation for each span of elements, and encodes it for the querier that
+    /// Computes and encodes the partial result of an aggregation for each shard.
+    ///
+    /// The elements of one shard form one span of ``ParallelSpans``. The encoded results are meant for the querier that
     /// merges the results of all shards.
     func writeSpans<Fold>(
         of node: Aggregation,
@@ -68,7 +70,7 @@ extension Evaluation {
         sharding = .part(sharded, partial)
     }
 
-    /// Merges the spans of all shards.
+    /// Decodes the partial results of all shards, and merges them.
     func join<Fold>(
         _ spans: [PartialAggregates.Span],
         _ grid: StepGrid,

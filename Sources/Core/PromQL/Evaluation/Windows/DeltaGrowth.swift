@@ -7,7 +7,9 @@ struct DeltaGrowth {
     let samples: SampleColumns
     /// The metric name of the series, for annotations.
     let name: String
-    /// Whether the sender is known to have stopped, so that its rate must not be extended to the end of the window.
+    /// Whether the process that sent the deltas is known to have stopped.
+    ///
+    /// If so, its rate must not be extrapolated to the end of the window.
     var hasStopped = false
 
     /// Computes the function at all steps.

@@ -115,8 +115,9 @@ struct DeltaWindow {
             // Some senders never advance their start timestamp, so measure their interval from the previous sample.
             if starts[first] == starts[last] { return after(first) }
         }
-        // Find the sender's previous sample, which is the sample nearest to the last sample's start timestamp. It may
-        // be slightly later than that start timestamp.
+        // The last sample's interval begins at the sender's previous sample, so look for the sample nearest to
+        // `starts[last]`. Because of jitter, that sample may be slightly later than `starts[last]`. It is then the
+        // sample at `first`, which must be left out of the interval.
         let late = HistogramWindow.seconds(from: starts[last], to: timestamps[first])
         let early =
             first > indexes.lowerBound

@@ -107,7 +107,7 @@ final class GrowthShape: Sendable {
                 let start = values[Int(step.first)]
                 var growth = values[Int(step.last)] - start
                 if hasResets {
-                    // Each sample of the window may be a reset.
+                    // Count all samples of the window as work, because in the worst case each of them is a reset.
                     try stopCheck.count(Int(step.last - step.first))
                     cursor.add(in: Int(step.first)..<Int(step.last) + 1, of: values, to: &growth)
                 }

@@ -66,9 +66,12 @@ final class GrowthShapes: Sendable {
 
     deinit { memory.release(state.withLock { $0.size }) }
 
-    /// Computes the function for a series whose timestamps need not be decoded, because they have occurred before.
+    /// Computes the function for a series without decoding its timestamps.
     ///
-    /// - Returns: The number of samples in all windows; nil if the series has to be read as a whole.
+    /// This is possible only if a shape is already cached under the series' encoded timestamps.
+    ///
+    /// - Returns: The number of samples in all windows; nil if the caller must instead read the series with its decoded
+    ///   timestamps.
     func compute(
         _ index: Int,
         of source: any SeriesSource,
@@ -151,7 +154,7 @@ final class GrowthShapes: Sendable {
         return isSame ? known : nil
     }
 
-    /// Caches a shape under the hash of its encoded timestamps, if there is room for them.
+    /// Caches a shape under the hash of the encoded timestamps `times`, if the cache has room to store `times`.
     private func keep(_ shape: GrowthShape, _ inside: Range<Int>, _ times: [UInt8]) {
         guard !times.isEmpty else { return }
         let hash = engram_xxh3_64(times, times.count)

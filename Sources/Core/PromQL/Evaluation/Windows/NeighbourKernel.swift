@@ -40,7 +40,7 @@ enum Fall: NeighbourPair {
     static func matches(_ older: Double, _ newer: Double) -> Bool { newer < older }
 }
 
-/// The counting kernel for anchored windows, which begin with the last sample before their start.
+/// `changes` and `resets` for anchored windows, which begin with the last sample at or before their start.
 struct ExtendedCountKernel: WindowKernel {
     let matches: (_ older: Double, _ newer: Double) -> Bool
 

@@ -76,8 +76,8 @@ final class RangeFunctionStream: ElementStream {
         if let processed = try shapes?.compute(index, of: input.source, memory) {
             return try finish(index, processed, memory)
         }
-        // If `encodedTimes` is set, a ``GrowthShape`` may be cached under those encoded timestamps. They describe all
-        // samples of the series, so the read must not skip the samples between the windows.
+        // If `encodedTimes` is not empty, `run` may cache a ``GrowthShape`` with `encodedTimes` as its key. That key
+        // stands for all samples of the series, so the read must not skip the samples between the windows.
         let windows = memory.encodedTimes.isEmpty ? self.windows : nil
         if let summaryFact {
             try memory.read(index, of: input.source, summarizing: summaryFact, in: windows)
@@ -100,8 +100,8 @@ final class RangeFunctionStream: ElementStream {
             if memory.column.hasFloat { function.noteNonCounter(index, of: input.source, memory) }
             return
         }
-        // Do not use the ``GrowthShapes`` cache if there are gaps between the windows. The series then has so many
-        // samples per step that looking up its timestamps saves no time.
+        // Do not use the ``GrowthShapes`` cache if the read was allowed to skip the samples between the windows. Such a
+        // series has so many samples per step that looking up its timestamps in the cache saves no time.
         let processed = try run(runner, memory, sharing: windows == nil ? shapes : nil)
         memory.countSteps(in: input.windows)
         try finish(index, processed, memory)

@@ -20,7 +20,7 @@ struct SenderGrowth {
         let steps = 0..<input.windows.grid.count
         let sumMemory = ReusedMemory(memory.account)
         defer { extendLifetime(sumMemory) }
-        // Each step has a sum and two times.
+        // Each step needs memory for its entry in `sums` and for its two 8-byte timestamps in `newest`.
         var size = steps.count * (MemoryLayout<SampleValue?>.stride + 16)
         try sumMemory.cover(size)
         let newest = try newestTimes(of: senders, memory)

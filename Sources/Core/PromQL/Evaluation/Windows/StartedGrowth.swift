@@ -23,8 +23,10 @@ struct StartedGrowth {
         )
     }
 
-    /// Whether any sample in the window has a start timestamp that has changed and is earlier than the time of the
-    /// previous sample.
+    /// Whether the time intervals of two consecutive samples in the window overlap.
+    ///
+    /// They overlap if the second sample starts before the first sample's time, unless both samples have the same start
+    /// timestamp.
     func overlaps(in window: Range<Int>) -> Bool {
         window.dropFirst().contains { index in
             StartTimestamp.isOverlap(

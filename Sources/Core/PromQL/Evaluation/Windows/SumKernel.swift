@@ -62,8 +62,8 @@ struct SumKernel: WindowKernel {
         if window.count > Self.shortCount {
             let (sum, largest) = slidingSum(window)
             let count = Double(window.count)
-            // The sliding sum is used only if no partial sum can overflow, because an overflow would make the result
-            // depend on the order of the additions.
+            // Use the result of `slidingSum` only if no partial sum can overflow. `slidingSum` does not add the samples
+            // in order of time, and an overflow would make the result depend on the order of the additions.
             if sum.total.isFinite, (largest * count).isFinite {
                 return isAverage ? sum.sum / count + sum.compensation / count : sum.total
             }

@@ -10,7 +10,7 @@ protocol WindowKernel {
     mutating func value(_ window: Window) -> Double
 }
 
-/// A kernel that computes each window by itself.
+/// A kernel that computes each window independently of the other windows.
 struct FunctionKernel: WindowKernel {
     let function: (Window) -> Double
 
@@ -80,9 +80,9 @@ extension FloatSeries {
             let end = windows.end(step)
             let start = end.saturatingSubtract(windows.range)
             let bounds = windows.bounds(from: start, to: end)
-            // If this window does not overlap the previous one, the search for its first sample starts at the end of
-            // the previous window. The search for its last sample then first tries the previous window's sample count,
-            // because windows usually have equal counts.
+            // Two shortcuts apply if this window does not overlap the previous one. First, `lower` jumps to the end of
+            // the previous window. Second, `upper` jumps ahead by the previous window's sample count, because windows
+            // usually have equal counts. If `upper` lands beyond this window, its search restarts at `lower`.
             let expected = upper - lower
             if expected > 0, times[upper - 1] <= bounds.after { lower = upper }
             while lower < times.count, times[lower] <= bounds.after { lower += 1 }
