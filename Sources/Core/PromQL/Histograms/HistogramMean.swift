@@ -6,7 +6,9 @@ struct HistogramMean: Sendable {
     private var count = 1.0
     /// Whether ``state`` is a mean rather than a sum.
     private var isIncremental = false
-    /// An upper bound on the magnitude of every number in the sum: its count, sum, zero count and bucket counts.
+    /// An upper bound on the magnitudes of the count, the sum, the zero count and each bucket count in ``state``.
+    ///
+    /// The bound is used only while ``isIncremental`` is false.
     private var magnitudeLimit: Double
 
     init(_ first: Histogram) {

@@ -151,10 +151,10 @@ extension HistogramSeries {
         return HistogramOutcome(result, notes)
     }
 
-    /// The lowest schema of some samples; nil if they mix exponential and custom buckets.
+    /// The lowest schema of the samples at the given indexes; nil if they mix exponential and custom buckets.
     ///
-    /// Adds the note `notACounter` if one of the samples is a gauge. The check stops at the first sample with a
-    /// different kind of buckets.
+    /// Adds the note `notACounter` if a sample is a gauge. If the kinds of buckets are mixed, adds `mixedSchemas` and
+    /// does not check the remaining samples.
     func commonSchema(of samples: Range<Int>, _ notes: inout HistogramNotes) -> Int8? {
         let isCustom = values[samples.lowerBound].usesCustomBounds
         var lowest = values[samples.lowerBound].schema

@@ -89,8 +89,10 @@ struct HistogramSeries {
         return resetIndexes[lower..<upper]
     }
 
-    /// Whether any sample in the window has a start timestamp that has changed and is earlier than the time of the
-    /// previous sample.
+    /// Whether the start timestamp of a sample in the window overlaps the previous sample.
+    ///
+    /// A start timestamp overlaps if it has changed and is earlier than the time of the previous sample. The window's
+    /// first sample is not checked.
     func overlaps(in window: Range<Int>) -> Bool {
         hasOverlaps && window.dropFirst().contains { isOverlap(at: $0) }
     }

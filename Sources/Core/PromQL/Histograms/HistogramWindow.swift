@@ -4,14 +4,15 @@ internal import MetricsModel
 struct HistogramWindow {
     /// The indexes of the window's samples in the series; not empty.
     ///
-    /// A plain window contains the samples in (``start``, ``end``]. An extended window also contains the samples around
-    /// its edges.
+    /// Normally, these are the samples in (``start``, ``end``]. For an `anchored` or `smoothed` selector, samples
+    /// around the window's edges are included too.
     let indexes: Range<Int>
     /// The exclusive start of the window, in milliseconds.
     let start: Int64
     /// The inclusive end of the window, in milliseconds.
     let end: Int64
-    /// The number of samples in the window that were replaced by summaries and so are not in ``indexes``.
+    /// The number of samples in the window that block summaries have omitted, and that are therefore not in
+    /// ``indexes``.
     var omittedCount = 0
 
     var first: Int { indexes.lowerBound }

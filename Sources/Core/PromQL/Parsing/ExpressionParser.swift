@@ -6,7 +6,7 @@ struct ExpressionParser {
     let features: LanguageFeatures
     /// The end of the last token that was read.
     private(set) var lastEnd = 0
-    /// The construct that error messages about an unexpected token mention.
+    /// The part of the grammar that is being parsed, which is named in the error message for an unexpected token.
     var context = SyntaxContext.query
     /// The vector matching clauses, such as `on (job)`, of operations whose operands are not both vectors.
     ///
@@ -18,10 +18,10 @@ struct ExpressionParser {
     private var nesting = 0
     /// Bytes of the compiled regular expressions so far.
     var programSize = 0
-    /// The control of the query's evaluation, or nil if there is none.
+    /// The limits and options for the query's evaluation, or nil if there are none.
     ///
-    /// The parser charges the syntax tree and the query's regular expressions to the control's memory account. The
-    /// control can also stop the parser.
+    /// The parser charges the syntax tree and the query's regular expressions to the memory account of `control`.
+    /// `control` can also stop the parser.
     let control: EvaluationControl?
     /// The reason why `control` has stopped the parser.
     ///
@@ -65,7 +65,7 @@ struct ExpressionParser {
         return node.expression
     }
 
-    /// Runs a step that ``control`` may interrupt, and records its error in ``interruption``.
+    /// Runs a closure that ``control`` may interrupt, and records the closure's error in ``interruption``.
     mutating func controlled<Value>(
         _ step: () throws(EvaluationError) -> Value
     ) throws(ParseError) -> Value {

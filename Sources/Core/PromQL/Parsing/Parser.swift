@@ -18,8 +18,8 @@ public enum Parser {
 
     /// The maximum size in bytes of all compiled regular expressions of a query.
     ///
-    /// A literal pattern of ``maximumLength`` bytes needs half of this size. A few characters, such as `\pL{200}`, can
-    /// need several megabytes.
+    /// A literal pattern of ``maximumLength`` bytes needs half of this size. Even a short pattern, such as `\pL{200}`,
+    /// can need several megabytes.
     package static let maximumProgramSize = 48 << 20
 
     /// The error message for regular expressions that exceed ``maximumProgramSize``.

@@ -1,4 +1,4 @@
-/// The construct that an error message about an unexpected token mentions.
+/// The part of the grammar that is being parsed, which is named in the error message for an unexpected token.
 enum SyntaxContext {
     case query
     case aggregation

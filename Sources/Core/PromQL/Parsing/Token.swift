@@ -32,9 +32,9 @@ struct Token: Equatable {
         /// `!~`, only inside braces.
         case regexMismatch
         case at
-        /// An operator.
+        /// A binary operator.
         ///
-        /// `!=`, `+` and `-` are also used in other ways.
+        /// The same tokens stand for `!=` in a label matcher, and for the signs `+` and `-`.
         case binaryOperator(BinaryOperator)
         case aggregator(AggregationOperator)
         case keyword(Keyword)

@@ -1,8 +1,7 @@
-/// Marks the selectors whose series a single-step query only counts, so that a source may return counts instead of
-/// series.
+/// Marks the selectors for which a fetch may return the number of series in each group instead of the series.
 ///
-/// Only `count` and `group` are pushed down to the source. In other aggregations, the order of the elements can change
-/// the last digit of the result or the sign of a zero.
+/// This pushdown applies only to queries with a single step, and only to `count` and `group`. In other aggregations,
+/// the order of the elements can change the last digit of the result or the sign of a zero.
 struct CountPushdown {
     private(set) var selectors: [PlannedSelector]
     private let selectorIndex: [SourceRange: Int]

@@ -16,8 +16,8 @@ struct CountedSelectors {
         case .number, .string: return
         case .vectorSelector(let node): if isCounted { positions.insert(node.sourceRange) }
         case .matrixSelector(let node): if isCounted { positions.insert(node.sourceRange) }
-        // Skip subqueries, because the histograms that a subquery returns are compared with each other, and that
-        // comparison needs the buckets.
+        // Skip subqueries. A function such as `rate` compares the histograms that a subquery returns to detect counter
+        // resets, and that comparison needs the buckets.
         case .subquery: return
         case .parenthesized(let node): visit(node.expression, isCounted: isCounted)
         case .unary(let node): visit(node.operand, isCounted: isCounted)

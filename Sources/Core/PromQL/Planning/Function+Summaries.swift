@@ -1,7 +1,9 @@
 internal import MetricsModel
 
 extension Function {
-    /// The information that a range function needs from a summary; nil if it needs all samples.
+    /// The information that a range function needs about the samples that a block summary omits.
+    ///
+    /// It is nil if the function needs all samples and so cannot use summaries.
     var summaryFact: SummaryFact? {
         switch self {
         case .rate, .increase: .counter

@@ -9,7 +9,9 @@ public enum NeededLabels: Sendable, Hashable {
     case allBut([String])
 
     static let none = NeededLabels.only([])
-    /// The most names in a list; a longer list is replaced by ``all``, because each node of a plan has its own copy.
+    /// The maximum number of names in a list; a longer list is replaced by ``all``.
+    ///
+    /// This limits the size of a plan, in which each node has its own copy of the list.
     private static let maximumNames = 256
 
     /// The labels that an aggregation needs from its operand.

@@ -237,10 +237,11 @@ extension Expression {
         }
     }
 
-    /// Whether the selector below this expression matches only a single metric name.
+    /// Whether the plan assumes that the elements of this expression do not differ in their metric names.
     ///
-    /// Even with a single name, two elements may differ only in `__type__` or `__unit__`, and become equal when these
-    /// labels are dropped with the name. Such a collision cannot be detected before the evaluation.
+    /// For a selector, this requires an `=` matcher on the metric name. Even with a single name, two elements may
+    /// differ only in `__type__` or `__unit__`, and become equal when these labels are dropped with the name. The plan
+    /// ignores such a collision, because it cannot be detected before the evaluation.
     fileprivate var hasOneName: Bool {
         switch self {
         case .parenthesized(let node): node.expression.hasOneName

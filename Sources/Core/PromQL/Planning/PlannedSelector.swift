@@ -10,9 +10,9 @@ public struct PlannedSelector: Sendable, Hashable {
     ///
     /// If it is set, the fetch may return ``CountedGroups`` in place of the series.
     public internal(set) var countedBy: [String]?
-    /// The conditions under which summaries may replace the samples; nil if all samples are needed.
+    /// The conditions under which block summaries may replace the samples; nil if all samples are needed.
     ///
-    /// If it is set, the source may have summaries; see ``SeriesSource/hasSummaries``.
+    /// If it is set, the fetch may return a source that omits samples; see ``SeriesSource/hasSummaries``.
     package internal(set) var summaryUse: SummaryUse?
 
     /// Compares label names by their UTF-8 bytes, not by Unicode equivalence.

@@ -52,7 +52,9 @@ public struct QueryPlan: Sendable {
         try planSelectors()
     }
 
-    /// Returns the plan for a part of the steps; only what the selectors fetch is planned again.
+    /// Returns the plan for a subrange of the steps.
+    ///
+    /// The new plan has the same expression. Only the fetches of its selectors are planned again.
     ///
     /// - Parameter steps: The times of the first and the last step, in milliseconds.
     /// - Precondition: ``isDivisible`` is true.

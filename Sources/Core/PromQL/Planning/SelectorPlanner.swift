@@ -128,9 +128,9 @@ struct SelectorPlanner {
         var all = [edges(before: 0, windowLength: window)]
         if selector.edges != .plain {
             guard let window, fact == .counter || function == .delta else { return nil }
-            // Anchored and smoothed windows need the samples on both sides of each window edge. They also use the
-            // samples that lie up to the lookback delta outside the window, so the outer limits of that lookback count
-            // as edges too.
+            // A summary has to keep the samples around each edge in `all`. Anchored and smoothed windows need the
+            // samples on both sides of the window's start and end. They look for these samples up to the lookback delta
+            // outside the window, so the times at which that search stops are added as edges too.
             let lookback = parameters.lookbackDelta
             all += [edges(before: window), edges(before: window.saturatingAdd(lookback))]
             if selector.edges == .smoothed { all.append(edges(before: -lookback)) }
@@ -177,8 +177,9 @@ struct SelectorPlanner {
 }
 
 extension Subquery {
-    /// The steps at which the subquery's inner expression is evaluated, covering its windows at all steps of the outer
-    /// grid.
+    /// The steps at which the subquery's inner expression is evaluated.
+    ///
+    /// They cover the subquery's windows for all steps of `grid`, which is the grid of the enclosing expression.
     func innerGrid(over grid: StepGrid, defaultStep: Int64) -> StepGrid? {
         StepGrid(
             multiplesOf: step > 0 ? step : defaultStep,

@@ -37,8 +37,8 @@ package struct ShardedAggregations: Sendable {
     package var selectors: Set<Int> { Set(operands.values.map(\.index)) }
 
     private static func operand(_ expression: Expression, _ plan: QueryPlan) -> Operand? {
-        // Sharding needs the series in the order of their fingerprints. A step-invariant result is computed once and
-        // does not have that order, so it cannot be sharded.
+        // Sharding needs the series in the order of their fingerprints. A step-invariant operand is computed once into
+        // a list of elements that does not keep this order. Its aggregation therefore cannot be sharded.
         guard !expression.isStepInvariant else { return nil }
         let inputs: [Expression]
         switch expression {

@@ -7,7 +7,7 @@ struct TotalSelectors {
     private(set) var positions: Set<SourceRange> = []
     /// The selectors whose sample values reach the query's result.
     ///
-    /// A recording rule would store these values as running totals.
+    /// If such a selector reads deltas, a recording rule would store the deltas as if they were running totals.
     private(set) var passedOn: [SourceRange] = []
 
     /// A selector whose values are passed on to the expression above.
@@ -55,7 +55,7 @@ struct TotalSelectors {
 }
 
 extension QueryPlan {
-    /// The first words of the warning that a query treats a series of deltas as running totals.
+    /// The text shared by the warnings for a query that treats a series of deltas as running totals.
     package static let deltasAsTotals = "the samples are deltas, not running totals"
 
     /// Whether the query's result contains the raw samples of a series of deltas, rather than an increase computed from

@@ -8,7 +8,7 @@ public struct MatrixSelector: Sendable {
     public var range: Int64
     /// The range as an expression that may depend on the time range of the query; nil once durations are resolved.
     public var rangeExpression: DurationExpression?
-    /// The range from the selector's first byte to the end of its last modifier.
+    /// The position in the query text, from the selector's first byte to the end of its last modifier.
     public var sourceRange: SourceRange
 
     public init(

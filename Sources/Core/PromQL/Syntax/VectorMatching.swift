@@ -9,9 +9,13 @@ public struct VectorMatching: Sendable {
     public var isOn: Bool
     /// The labels that are copied from the "one" side to the result by `group_left` or `group_right`.
     public var include: [String]
-    /// The value that replaces a missing element on the left, or on the right with `group_right`.
+    /// The value of `fill_left`, which replaces a missing element of the left operand.
+    ///
+    /// With `group_right`, it replaces a missing element of the right operand instead.
     public var fillLeft: Double?
-    /// The value that replaces a missing element on the right, or on the left with `group_right`.
+    /// The value of `fill_right`, which replaces a missing element of the right operand.
+    ///
+    /// With `group_right`, it replaces a missing element of the left operand instead.
     public var fillRight: Double?
 
     public init(

@@ -9,10 +9,10 @@ struct BirthCheck {
     let storage: any TrafficStorage
     /// The selectors of the series that are counted.
     let sources: [[LabelMatcher]]
-    /// The selectors that determine the length of an extended lookback.
+    /// The selectors that determine how far a recount looks back to decide whether a series is new.
     ///
-    /// The lookback is extended, to at most 32 days, until it includes samples that match these selectors. This
-    /// property is nil if counting with an extended lookback would be too slow.
+    /// The lookback doubles from one day, up to 32 days, until it includes samples that match these selectors. This
+    /// property is nil if a recount with a longer lookback would be too slow.
     let lookbackSources: [[LabelMatcher]]?
     /// The warning for a target that is scraped again after a long gap.
     let unscraped: ByteString
@@ -61,7 +61,8 @@ struct BirthCheck {
             times.cutoffs = counts.missedCutoffs
             counts = try await count(times, isLonger)
         }
-        // The samples around one gap can reveal a further gap, whose samples were omitted too.
+        // The recount has read the omitted samples around the gaps found so far. Those samples can reveal another gap,
+        // around which summaries have also omitted samples. In that case, count once more.
         if !counts.missedCutoffs.isEmpty {
             times.cutoffs.formUnion(counts.missedCutoffs)
             counts = try await count(times, isLonger)
@@ -80,10 +81,10 @@ struct BirthCheck {
         return try await counts.newTargets.hasRecentSamples(of: sources, before: start, in: storage)
     }
 
-    /// Finds the targets and series that seemed new in `counts` but may have samples before the lookback.
+    /// Finds the targets and series that seemed new in `counts` but may only have returned after a gap.
     ///
-    /// - Returns: In `targets`, the times at which scraping of these targets resumed. In `series`, these series, keyed
-    ///   by their labels. `isComplete` is false if the search for older or removed samples failed.
+    /// - Returns: `targets` has the times at which the returning targets were scraped again. `series` has the returning
+    ///   series, keyed by their labels. `isComplete` is false if the search for older or removed samples failed.
     private func returns(
         in counts: TrafficCounts
     ) async throws -> (targets: Set<Int64>, series: [Labels: NewSeries.Return], isComplete: Bool) {

@@ -126,10 +126,10 @@ struct Births {
     /// The result is nil if no series of the target has an interruption. Call ``finish(scrapes:)`` first.
     func hiddenResets(of target: Labels) -> HiddenResets? { targets[target]?.hiddenResets }
 
-    /// Whether the target's first values are low enough for a process that has just started, given the rate at which
-    /// they grow afterwards.
+    /// Whether the target's first values are low enough for a process that has just started.
     ///
-    /// The allowance in `burst` is not applied.
+    /// Their sum must not exceed the value that is expected from the rate at which the series grow afterwards. Unlike
+    /// ``isNew(at:on:)``, this test does not allow the excess that `burst` permits.
     func hasJustStarted(_ target: Labels) -> Bool { targets[target]?.hasJustStarted == true }
 
     /// Whether the first values of the target's series that begin at `time` are new events.
@@ -163,8 +163,9 @@ struct Births {
     ///
     /// A process that has just started is expected to have counted events for two scrape intervals plus a minute, at
     /// the rate that its counters show afterwards. `excess` is the amount by which the sum of the first values exceeds
-    /// that expectation. The process counts as just started if `excess` is at most the allowance in `burst`. The
-    /// allowance is 0 if no other target was being scraped when this target appeared.
+    /// that expectation. The process counts as just started if `excess` is at most `burst.job` for a short-lived job,
+    /// or `burst.young` for any other target. If no other target was being scraped when this target appeared, no excess
+    /// is allowed.
     private func firstScrapes(of target: Target) -> (times: [Int64], excess: Double) {
         let (start, interval) = (
             target.series.lazy.map(\.start).min() ?? 0, target.interval ?? Slots.minute
