@@ -15,8 +15,8 @@ extension ServiceProcess {
         var result = TransportSettings()
         result.writeTimeout = settings.roles.writeTimeout
         result.readTimeout = .milliseconds(settings.roles.querying.timeout)
-        // Only ingesters need a reduced limit on pending bytes. In a distributor, the waiting writes already count
-        // against the in-flight limit of their tenant.
+        // Only an ingester needs to scale the limit on pending write bytes to its memory. A distributor keeps the
+        // default, because its pending writes already count against the in-flight limit of their tenant.
         if configuration.executable == .ingester {
             result.maximumPendingBytes = settings.roles.writeQueueSize
         }

@@ -28,7 +28,8 @@ struct SingleUse {
         let end = ContinuousClock.now + Self.leaseDuration + .seconds(1)
         while let holder = try await patiently(otherSingles).first {
             guard .now < end else {
-                // If the holder died while the database's clock was ahead, let a later start succeed.
+                // If the holder died while the database's clock was ahead, its lease expires far in the future. Correct
+                // that expiry time, so that a later start can succeed.
                 try? await store.correctFutureTimes()
                 throw Conflict(
                     description:

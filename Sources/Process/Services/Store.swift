@@ -80,8 +80,8 @@ package struct Store: Sendable {
         for attempt in 1... {
             do {
                 if migrating { try await kind.migrate() } else { try await check() }
-                // Check the catalog now, so that even the first query warns of a loss. If the check fails,
-                // `CatalogWatch` retries it and reports the failure.
+                // Check now whether the catalog has lost rows, so that even the first query can warn of missing data.
+                // If the check fails, `CatalogWatch` retries it and reports the failure.
                 _ = try? await kind.checkCatalog(onlyIfDue: true)
                 return
             } catch StoreError.unavailable(let cause) {

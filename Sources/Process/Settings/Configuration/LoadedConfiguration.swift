@@ -37,7 +37,8 @@ package struct LoadedConfiguration: Sendable {
     /// The configuration with only the values that were set and are not the defaults.
     package var changes: ShownConfiguration {
         let defaults = ServiceSettings(defaultsFor: executable)
-        // A value that equals the documented default is still a change if this machine has a lower default.
+        // Some defaults depend on the machine's resources or on running in a pod. A value counts as a change if it
+        // differs from the documented default or from the default on this machine.
         var fitted = defaults
         fitted.roles.resources = settings.roles.resources
         fitted.fitDefaults(to: executable, isInPod: settings.isInPod)

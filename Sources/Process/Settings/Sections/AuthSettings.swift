@@ -169,8 +169,7 @@ package struct AuthSettings: Sendable, Equatable {
 }
 
 extension ServiceSettings {
-    /// Returns a warning if JWT or mesh authentication is configured, but other settings make the server refuse its
-    /// clients.
+    /// Returns warnings if JWT or mesh authentication is configured but cannot succeed with the other settings.
     func accessWarnings(sources: [String: ValueSource]) -> [ConfigurationWarning] {
         var refusals: [(key: String, text: String)] = []
         if !auth.jwtKeySet.isEmpty, let refusal = auth.jwt.missingSettings {

@@ -31,10 +31,10 @@ package final class BlockUploader: Sendable {
     /// How long optional uploads are skipped after a failure, in milliseconds.
     private static let pause: Int64 = 60_000
 
-    /// - Parameter isRecovery: Whether the uploader works for a recovery. While the database waits to become the owner
-    ///   of the bucket, a recovery stores its new blocks in the database, whereas any other work that rewrites blocks
-    ///   from the bucket fails. A recovery also stores a new block in the database if the catalog already lists that
-    ///   block.
+    /// - Parameter isRecovery: Whether the uploader works for a recovery, which changes two cases. First, while the
+    ///   database waits to become the bucket's owner, placing a block with the source `.bucket` normally fails; a
+    ///   recovery stores the block in the database instead. Second, if the catalog already lists a new block, a
+    ///   recovery stores that block's bytes in the database.
     package init(_ bucket: ManagedBucket, isRecovery: Bool = false) {
         self.bucket = bucket
         self.isRecovery = isRecovery

@@ -122,8 +122,8 @@ package struct BucketDescriber: Sendable {
         let retired = try await bucket.catalog.unmarkedObjects(limit: limit)
         guard !retired.isEmpty else { return false }
         try await BucketOwner(bucket).require()
-        // Write the retention policies before the retirement marks. A recovery skips marked objects, so it can learn
-        // only from the policies which of their series have expired.
+        // Write the retention policies before the retirement marks. A recovery skips marked objects, so only the
+        // policies can tell the recovery which series of those objects have expired.
         try await describeRetentions()
         _ = try await retired.mapTogether { object in
             let mark = RetirementMark(successors: object.successors)

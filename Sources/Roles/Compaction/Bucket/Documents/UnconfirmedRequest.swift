@@ -8,7 +8,7 @@ internal import MetricsModel
 /// before it becomes the owner, a recovery asks the operator whether to apply the request.
 struct UnconfirmedRequest: BucketDocument, Sendable, CustomStringConvertible {
     let deletion: SeriesDeletion
-    /// Whether a restore has brought the deleted series back.
+    /// Whether a recovery has undone `deletion` and brought its series back; false for a request to delete them.
     let isUndone: Bool
     /// The term of the owning database at the time of the request.
     ///

@@ -18,10 +18,10 @@ package struct BucketOwner: Sendable {
         return try await claim(remembering: &owned)
     }
 
-    /// Claims the bucket like ``claim()``, but skips the usual wait if the owner mark has the identity `owned`.
+    /// Claims the bucket like ``claim()``, but skips the usual wait if the owner mark names the database `owned`.
     ///
-    /// The identities match if this process was connected to the owning database, and has reconnected after a restart
-    /// or a failover of the database.
+    /// The mark names `owned` if this process was connected to the owning database, and has reconnected after a restart
+    /// or a failover of that database.
     ///
     /// - Parameter owned: The identity that the database had when the caller last found it to be the owner; it is
     ///   updated if the database is the owner now.
