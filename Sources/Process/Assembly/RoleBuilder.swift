@@ -36,7 +36,9 @@ package struct RoleBuilder: Sendable {
     package var copies: StoreCopyFiles?
     /// Detects commits that the database has lost; nil if that cannot happen while the process runs.
     let follower: StoreFollower?
-    /// The ingesters that this process has seen on the ring; nil if the store cannot lose commits while it runs.
+    /// The ingesters that this process has seen on the ring.
+    ///
+    /// It is nil if the store cannot lose commits while the process runs.
     let ringMemory: RingMemory?
     package let logger: Logger
     let use: TenantUse

@@ -60,7 +60,9 @@ extension RoleSettings {
         lower(\.compactor.maximumInputSize, to: usable / 3)
     }
 
-    /// Creates the memory ledger, with limits for the uses that have no setting; each role adds its own limits.
+    /// Creates the memory ledger, and sets the memory limits that are not configurable.
+    ///
+    /// Each role adds its own limits later.
     func makeLedger(limits: LimitsTable) -> MemoryLedger {
         let budget = usable / 5 * 4
         let ledger = MemoryLedger(processSize: resources.memory, budget: budget, limits: limits)

@@ -45,7 +45,8 @@ package struct SingleNode: Sendable {
         self.distributor = distributor
         writer = builder.writer(through: distributor)
         let losses = builder.lossWatch(hasIngester: true)
-        // A database server can become unavailable, so queries need a local copy of the deletion requests.
+        // `follower` is set only if the store is PostgreSQL. A database server can become unavailable, so queries then
+        // need a local copy of the deletion requests.
         let deletionCopy = builder.follower == nil ? nil : DeletionCopy(clock: builder.clock)
         let refreshing: [any Service] = deletionCopy.map { [builder.refreshing($0)] } ?? []
         querier = try builder.querier(local, losses: losses, deletionCopy: deletionCopy)

@@ -147,8 +147,8 @@ package final class RecordingService: Service {
         _ writer: any SampleWriter
     ) async throws -> Bool {
         let (store, clock) = (builder.store, builder.clock)
-        // Wait for a pending deletion to finish. It would also remove the samples that are written now, and could leave
-        // an hour partly recorded.
+        // Do not record while a deletion is pending. The deletion would also remove the samples that are written now,
+        // and could leave an hour partly recorded.
         if try await isDeletingRecordings(of: tenant) {
             builder.logger.info(
                 "the recording of traffic waits for a deletion",

@@ -24,7 +24,9 @@ package final class BackgroundRequests: ObjectStore {
         self.clock = clock
     }
 
-    /// Returns for how long at least one background read or upload has been in flight since the previous call.
+    /// Returns the time that background reads and uploads have spent waiting since the previous call.
+    ///
+    /// If several requests wait at once, that time is counted only once.
     func takeWaitingTime() -> Duration {
         state.withLock { state in
             state.count(adding: 0, at: clock.uptime)

@@ -38,8 +38,8 @@ extension RoleBuilder {
                     objects: bucket,
                     in: environment
                 ),
-                // A server that uses SQLite sweeps the bucket at startup, because its database file may have been
-                // replaced by a backup.
+                // `follower` is nil if the store is SQLite. The server then sweeps the bucket at startup, because the
+                // database file may have been replaced by a backup.
                 sweepsAtStart: follower == nil,
                 term: StoreTerm(of: store),
                 interval: compaction.interval,

@@ -18,8 +18,9 @@ package final class LogStampRecorder: Service {
         var stamps: [String: Int64]
         /// The log IDs of the ingesters to which a call is in flight.
         var asked: Set<String> = []
-        /// The process uptime at which polling all ingesters for their stamps stops; each failed ring read postpones
-        /// it.
+        /// The process uptime until which this service asks all ingesters for their stamps.
+        ///
+        /// Each failed read of the ring postpones this deadline.
         var watchesUntil = Int64.min
     }
 

@@ -25,8 +25,9 @@ package struct IngesterSettings: Sendable {
     /// The limits on the age and the total size of the flushed blocks that are kept on the local disk.
     package var keeping = FlushKeeper.Settings()
 
-    /// The block duration divided by this number limits the period over which the tenants' flushes are spread.
+    /// The divisor that limits the flush spread to a fraction of the block duration.
     ///
-    /// The period is also never longer than 5 min.
+    /// The flush spread is the period over which the flushes of different tenants are distributed. It is the block
+    /// duration divided by this number, but at most 5 min.
     package static let flushSpreadDivisor: Int64 = 24
 }

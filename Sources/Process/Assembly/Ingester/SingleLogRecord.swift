@@ -95,8 +95,9 @@ final class SingleLogRecord: Sendable {
         let (state, stored) = (node.identity.state, node.ingester.unstoredSince ?? now)
         do {
             let log = SingleLog(id: node.identity.id, stamp: state.stamp, storedThrough: stored)
-            // The time in the identity file must never be later than the store's time, because the next start would
-            // report a loss. So it is lowered before the store's time, and raised after it.
+            // `storedThrough` is saved both in the identity file and in the store. If the file had the later time, the
+            // next start would report a loss. So write the file first when the time decreases, and write the store
+            // first when the time increases.
             if state.storedThrough > max(now, stored) {
                 try await node.saveIdentity { $0.storedThrough = stored }
             }

@@ -15,8 +15,7 @@ final class StrayWriteGate: Sendable {
         var hasStore = false
         /// The tenants whose queries are known to include this ingester; cleared at each read of the ring.
         var asking: Set<TenantID> = []
-        /// The range from the time at which the lease was acquired to its last renewal; it starts anew after any
-        /// interruption.
+        /// The period for which the gate has held the lease without interruption, up to the last renewal.
         var announced: ClosedRange<Int64>?
         var refusedAt: Int64?
     }

@@ -44,8 +44,9 @@ package struct ShardComparison: Service {
             )
             shards.trust(until: state.trustedUntil)
             shards.setAnnounced(state.mayWrite)
-            // Ignore `strayDigest`, which does not stand for different shard sizes. An ingester announces it after a
-            // write outside a tenant's shard, and logs that write itself.
+            // Ignore `strayDigest`, because it does not mean that another process has different shard sizes. An
+            // ingester announces that digest when it gets a write from a tenant whose shard does not include it. The
+            // ingester logs such writes itself.
             let hasOtherSizes = (others ?? []).contains {
                 $0 != own && $0 != ShardLeases.strayDigest
             }

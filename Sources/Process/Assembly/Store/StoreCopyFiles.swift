@@ -91,8 +91,9 @@ package final class StoreCopyFiles: StoreCopies, Service {
         return value
     }
 
-    /// Reads a copy without logging the warning that it is used in place of the store; nil if it is missing or
-    /// outdated.
+    /// Reads a copy; returns nil if the copy is missing or outdated.
+    ///
+    /// Unlike ``load(_:from:)``, this method does not log a warning that the copy is used in place of the store.
     func saved<Value: Decodable>(_ type: Value.Type, as name: StoreCopyName) -> Value? {
         usable.withLock { $0.contains(name) } ? read(type, from: name.file) : nil
     }

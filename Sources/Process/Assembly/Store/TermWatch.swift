@@ -22,7 +22,9 @@ struct TermWatch: Service {
     )
 
     private static let tick = Duration.milliseconds(250)
-    /// The number of ticks between checks of the database; while queries wait for a check, one runs at every tick.
+    /// The number of ticks between two checks of the database.
+    ///
+    /// While queries are waiting for a check, the database is checked at every tick instead.
     private static let ticksPerLook = 4
     private static let reminderInterval = Duration.seconds(600)
 
