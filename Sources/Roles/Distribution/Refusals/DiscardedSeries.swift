@@ -31,7 +31,9 @@ public struct DiscardedSeries: Sendable, Equatable {
     public var lastTime: Int64
     /// Whether the tenant may not write at all; the reason is then ``DiscardReason/rateLimited``.
     public var isBlocked = false
-    /// The ``label`` to show if ``DiscardReason`` has no case for the reason of this entry; otherwise nil.
+    /// The name of a reason that is not a case of ``DiscardReason``, such as `shared_series`.
+    ///
+    /// If it is set, ``label`` returns it instead of the name of ``reason``.
     var otherLabel: String?
 
     /// The `reason` label of metrics.

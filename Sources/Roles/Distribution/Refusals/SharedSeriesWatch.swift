@@ -41,7 +41,9 @@ final class SharedSeriesWatch: Sendable {
         let span: SenderSpan
         /// Hashes of the recent senders, the last one at the end.
         let senders: [UInt64]
-        /// The number of consecutive short-lived senders that each began to count after the series' previous sample.
+        /// The number of consecutive restarts, as ``isRestarted(by:)`` detects them.
+        ///
+        /// A sender whose samples span `jobTime` or more is not a short-lived job, and resets the count to 0.
         let restarts: Int
         /// When the series was last queued for a comparison with other distributors.
         let queuedAt: Int64
@@ -103,7 +105,8 @@ final class SharedSeriesWatch: Sendable {
         let seed = TenantSeed(tenant)
         let key = Fingerprint(seed: seed, labels: sample.labels)
         let entry = histories[key]
-        // Start a new history if the last sample lies far in the future, because it would hide all correct samples.
+        // Start a new history if the previous sample lies far in the future and the new sample does not. Otherwise the
+        // check below would ignore all samples with correct timestamps as too old.
         let horizon = now + Self.futureTime
         let known = (entry?.current).flatMap { (history: History) -> History? in
             history.last.time > horizon && sample.time <= horizon ? nil : history

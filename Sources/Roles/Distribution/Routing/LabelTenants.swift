@@ -4,7 +4,9 @@ internal import MetricsModel
 struct LabelTenants {
     /// How long a tenant without samples still counts towards the limit, in milliseconds.
     private static let memory: Int64 = 86_400_000
-    /// How many milliseconds the next cleaning may be ahead of a request before the clock counts as set back.
+    /// The threshold for detecting that the clock was set back, in milliseconds.
+    ///
+    /// The clock counts as set back if `nextCleaning` is more than this far ahead of a request's time.
     private static let maximumLead: Int64 = 600_000
 
     private var lastTimes: [TenantID: Int64] = [:]
@@ -12,7 +14,8 @@ struct LabelTenants {
 
     mutating func admit(_ tenant: TenantID, limit: Int, at now: Int64) -> Bool {
         if nextCleaning > now + Self.maximumLead {
-            // Times from before the correction of the clock would keep their tenants counted for too long.
+            // The clock was set back, so some recorded times may lie in the future. Lower them to `now`; otherwise
+            // their tenants would count towards the limit for too long.
             lastTimes = lastTimes.mapValues { min($0, now) }
             nextCleaning = now
         }

@@ -47,7 +47,10 @@ struct SeriesCache<Value: RememberedValue> {
         insert(fingerprint.low ^ salt, value)
     }
 
-    /// Empties the cache if `needsRoom` is true and there were fewer lookups since the last sweep than half its entries.
+    /// Empties the cache if it is mostly unused and `needsRoom` is true.
+    ///
+    /// The cache is mostly unused if the number of lookups since the last sweep is less than half the number of
+    /// entries.
     mutating func sweep(needsRoom: Bool) {
         if needsRoom, 2 * lookupCount < count {
             young = SeriesTable()

@@ -44,9 +44,9 @@ final class StripedSeriesCache<Value: RememberedValue>: Sendable {
     /// A stripe drops entries by itself only when it gets new ones, so it would keep those of a departed tenant for
     /// ever. If no sweep is due, the call costs one atomic load.
     ///
-    /// If `now` is long before the last sweep, the interval begins again. The clock may have been corrected, but the
-    /// request may also just be old, and then the next sweep comes too early to tell which entries are unused. That
-    /// sweep therefore empties nothing.
+    /// If `now` is more than one interval before the last sweep, the interval restarts at `now`, because the clock may
+    /// have been set back. But `now` may also just be the time of an old request. In that case the next sweep comes too
+    /// early to tell which entries are unused. So the first sweep after such a restart empties nothing.
     func sweepIfDue(at now: Int64) {
         let last = sweptAt.load(ordering: .relaxed)
         if now < last - Self.sweepInterval {

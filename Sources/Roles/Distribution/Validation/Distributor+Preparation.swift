@@ -31,8 +31,8 @@ extension Distributor {
             return PreparedWrite(preparation, of: request, standing: standing)
         }
         let scratch = request.scratch
-        // Deduplicated requests have returned above, and replayed requests skip this check. So a request that passes
-        // through the failover buffer never counts against the rate limit.
+        // A request that passes through the failover buffer never counts against the rate limit. When it arrives, it is
+        // deduplicated, and this function returns above. When it is replayed, `admission` is `.replay`.
         if case .byElection = admission { try checkRate(of: scratch, preparation) }
         if masks.isEmpty { preparation.fingerprint(scratch) }
         var budget = RelabelBudget(for: request, settings)

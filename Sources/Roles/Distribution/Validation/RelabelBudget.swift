@@ -1,10 +1,14 @@
 internal import RemoteWrite
 internal import Scheduling
 
-/// Charges the labels that relabelling writes to the memory claim of their request, before they are written.
+/// Reserves memory for the new labels that relabelling builds, and limits their total size.
 ///
-/// Once the ledger has refused memory, further labels are measured but not written. A request whose labels are too
-/// large thus gets its permanent error even while memory is short, and its sender does not repeat it for ever.
+/// The new labels are written to the request's side buffer, which holds label bytes outside the request body. Before
+/// they are written, their size is charged to the request's claim in the `MemoryLedger`.
+///
+/// Once the ledger has refused memory, further labels are measured but not written. So even while memory is short, a
+/// request whose labels are too large fails with the permanent error `tooLarge`, and its sender does not retry it for
+/// ever.
 struct RelabelBudget {
     /// The most bytes that are charged in advance, so that the ledger's lock is not taken for each series.
     private static let largestStep = 64 << 10

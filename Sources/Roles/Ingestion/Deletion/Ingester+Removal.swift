@@ -31,9 +31,9 @@ extension Ingester {
                     // log might never rotate by itself, because a large segment is not rotated if it consists mostly of
                     // series definitions.
                     //
-                    // One rotation is enough for all slices. A series that is written to the new segment has samples,
-                    // and so is not removed. No flush can take these samples away meanwhile, because this code holds
-                    // the flush gate.
+                    // One rotation is enough, because later slices cannot remove a series that was written to the new
+                    // segment. Such a series has samples in memory, and only empty series are removed. No flush can
+                    // empty the series meanwhile, because this code holds `flusher.gate`.
                     if isFirst { log.rotate() }
                     isFirst = false
                     remove(LoggedRemoval(series: series), of: tenant.tenant, from: &state)
