@@ -96,9 +96,11 @@ package struct ServerLookup: Sendable {
         return Array(servers.prefix(Self.maximumCount))
     }
 
-    /// Returns the host's addresses of one family only, because a single server often has both IPv4 and IPv6.
+    /// Returns either the host's IPv4 addresses or its IPv6 addresses.
     ///
-    /// The family of the first result is used, because `getaddrinfo` sorts the most reachable addresses first.
+    /// Each address counts as a server of its own, so a server with an address in both families would otherwise get
+    /// every alert twice. The family of the first result is used, because `getaddrinfo` sorts the most reachable
+    /// addresses first.
     private static func addresses(of host: String) throws -> [String] {
         var hints = addrinfo()
         hints.ai_socktype = Int32(SOCK_STREAM.rawValue)

@@ -26,8 +26,12 @@ enum IngesterMethod: String, CaseIterable {
     /// Asks for the timestamp from which onwards the ingester has all of a tenant's samples in memory.
     ///
     /// Takes a ``SelectMessage`` that carries the arguments of
-    /// ``IngesterClient/wholeSince(_:departure:among:forQueryFrom:)``: its matchers name the known ingesters, and its
-    /// range starts at `departure` and ends at the start of the query. Returns a list with at most one timestamp.
+    /// ``IngesterClient/wholeSince(_:departure:among:forQueryFrom:)``:
+    /// - The values of the matchers are the names of the ingesters on the caller's copy of the ring.
+    /// - `range.start` is the last time at which another ingester may have left the ring.
+    /// - `range.end` is the earliest timestamp that the query needs.
+    ///
+    /// Returns a list with at most one timestamp.
     case wholeSince = "WholeSince"
     /// Takes a ``SelectMessage`` without matchers; returns the list of changes to the tenant's samples in memory.
     case changes = "Changes"
@@ -51,10 +55,10 @@ enum IngesterMethod: String, CaseIterable {
     case logStamp = "LogStamp"
     /// Takes a ``SelectMessage`` whose `label` names another ingester that has missed writes; returns an empty list.
     case missedWrites = "MissedWrites"
-    /// Exchanges information about the senders that write each series.
+    /// Records which client currently writes each of the given series, and returns the previous records.
     ///
-    /// Takes a ``SelectMessage`` whose `label` holds one line of this information for each series. The ingester stores
-    /// the new lines, and returns a list of the lines that they replace; see ``IngesterClient/exchangeSenders(_:of:)``.
+    /// Takes a ``SelectMessage`` whose `label` holds one line per series, with the series key and a description of the
+    /// client. Returns a list of the lines that the new ones replace; see ``IngesterClient/exchangeSenders(_:of:)``.
     case senders = "Senders"
 
     private static let service = "/engram.Ingester/"

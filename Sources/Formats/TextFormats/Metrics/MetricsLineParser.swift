@@ -96,8 +96,9 @@ package struct MetricsLineParser: ~Copyable {
         )
     }
 
-    /// Removes and returns the metadata of the previous metric; nil until the metadata lines of the next metric have
-    /// begun.
+    /// Removes and returns the metadata that was last completed; nil if there is none.
+    ///
+    /// A metric's metadata is complete once a `HELP`, `TYPE` or `UNIT` line names a different metric.
     package mutating func takeMetadata() -> MetricMetadata? { family.finished.take() }
 
     /// The metadata of the last metric, which ``takeMetadata()`` never returns; read it after the last line.

@@ -22,8 +22,8 @@ extension TextCursor {
 
     /// Reads seconds, with optional decimals or an exponent, and returns whole milliseconds.
     ///
-    /// Finer digits are cut off. The result is rounded instead if the number has an exponent, or has no digit or more
-    /// than 15 digits before its decimal point.
+    /// A number with 1 to 15 digits before the decimal point and no exponent is truncated to milliseconds. Any other
+    /// number is parsed as a float and rounded to the nearest millisecond.
     @inline(__always)
     mutating func takeSeconds() -> Int64? {
         var cursor = self

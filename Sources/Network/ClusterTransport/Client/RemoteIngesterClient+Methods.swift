@@ -77,7 +77,8 @@ extension RemoteIngesterClient {
         forQueryFrom start: Int64
     ) async throws -> Int64? {
         let range = TimeRange(start: departure, end: start)
-        // The names of the known ingesters are sent as matchers, which ingesters of earlier versions ignore.
+        // `SelectMessage` has no field for a list of names, so send each ingester name in `known` as the value of a
+        // matcher. Ingesters of earlier versions ignore these matchers.
         let names = try known.map {
             try LabelMatcher(name: "instance", operation: .equal, value: $0)
         }

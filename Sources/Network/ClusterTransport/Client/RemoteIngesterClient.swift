@@ -70,10 +70,9 @@ package final class RemoteIngesterClient: IngesterClient {
 
     /// Whether a write may succeed.
     ///
-    /// It is false in three cases:
-    /// - The push stream is down. During the first attempt to reopen a lost stream, writes wait and the value is true.
-    /// - The ingester is leaving.
-    /// - This client has been stopped.
+    /// The value is true while the push stream is open. It is also true during the first attempt to open the stream or
+    /// to reopen a lost one, because writes wait for that attempt. It is false once the ingester is leaving or this
+    /// client has been stopped.
     package var isReachable: Bool {
         switch pushes.link {
         case .connecting, .connected: true
@@ -202,7 +201,7 @@ package final class RemoteIngesterClient: IngesterClient {
         if !isTold { logger.error("ingester cannot be used", metadata: ["error": "\(mismatch)"]) }
     }
 
-    /// The text of an error, without the code of a failed call.
+    /// Describes an error; for a ``CallError``, returns only the message and omits the gRPC status code.
     static func cause(of error: any Error) -> String {
         (error as? CallError)?.message ?? String(describing: error)
     }

@@ -26,8 +26,9 @@ extension SelectedExemplars: ListItem {
 
     /// Splits a series with many exemplars into several items with the same labels.
     ///
-    /// Two consecutive items are together too large for one piece of the response (a ``ListMessage``). The receiver
-    /// therefore needs to rejoin items only where one piece ends and the next begins.
+    /// Each item is filled up to `size`, the size of one ``ListMessage`` of the response, so no two of these items end
+    /// up in the same message. The receiver therefore only has to join the last item of one message with the first item
+    /// of the next.
     func split(into size: Int) -> [SelectedExemplars] {
         var parts: [SelectedExemplars] = []
         var part = SelectedExemplars(labels: labels, exemplars: [])

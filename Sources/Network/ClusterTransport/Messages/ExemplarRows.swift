@@ -8,7 +8,9 @@ internal import MetricsModel
 /// | u32 | Number of exemplars |
 /// | u32 | Size of the encoded exemplars in bytes |
 /// | u32 per row | Index one past the row's last exemplar |
-/// | ``ExemplarBytes`` per exemplar | The exemplar; its timestamp is relative to the previous one, or to 0 |
+/// | ``ExemplarBytes`` per exemplar | The exemplar |
+///
+/// The first exemplar's timestamp is absolute. Each later timestamp is relative to the previous one.
 struct ExemplarRows {
     private let batch: WriteBatch
     private let bytes: [UInt8]
