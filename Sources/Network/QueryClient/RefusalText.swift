@@ -22,8 +22,9 @@ enum RefusalText {
         .replacing(#/^invalid parameter "query": /#, with: "")
     }
 
-    /// Returns the query line with `^` under the `LINE:COLUMN` that `message` begins with; empty if the message has no
-    /// position.
+    /// Returns the line of `query` that has the error, followed by a line with `^` under the error position.
+    ///
+    /// The position is the `LINE:COLUMN` at the start of `message`. If the message has none, the result is empty.
     static func mark(in query: String, for message: String) -> String {
         let lines = query.utf8.split(
             separator: UInt8(ascii: "\n"),

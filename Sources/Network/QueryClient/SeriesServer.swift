@@ -211,7 +211,8 @@ package struct SeriesServer: Sendable {
                 return (response.status, response.body)
             }
             let pause = response.retryAfterSeconds ?? 1
-            // Use no exponential backoff, because a busy server says in `Retry-After` how long to wait.
+            // A busy server says in `Retry-After` how long to wait, so the wait does not grow with each attempt.
+            // `Backoff` only keeps the wait between 1 second and `maximumPause`.
             let backoff = Backoff(first: .seconds(1), longest: .seconds(Self.maximumPause))
             try await Task.sleep(for: backoff.wait(afterFailures: 1, atLeast: .seconds(pause)))
         }

@@ -84,8 +84,8 @@ package struct ReadFailure: Error, Equatable, CustomStringConvertible {
             "limit", "exceed", "too many", "too large", "larger than", "timed out", "timeout",
             "memory", "ask for", "shorter", "at most",
         ]
-        // An error about unreachable ingesters says how many ingesters may be missing, so it may contain one of the
-        // words above. It counts as a limit error only if it also advises the client to ask for less.
+        // Engram's error "N ingesters did not answer, at most M may be missing" contains one of the phrases above, but
+        // is not about a limit. Treat it as a limit error only if it also advises the client to ask for less.
         guard !text.contains("did not answer") || text.contains("ask for") else { return nil }
         return others.contains(where: text.contains) ? .tooMuch : nil
     }

@@ -14,7 +14,9 @@ struct ReadPace: Equatable {
     /// How many responses must arrive without hitting a limit before a longer time range is tried again.
     private static let patience = 16
 
-    /// Returns the first part of `range`, which ends at the next time that is a multiple of `length`, or with `range`.
+    /// Returns the part of `range` to request first.
+    ///
+    /// The part ends at the next time that is a multiple of `length`, or at the end of `range` if that is earlier.
     func part(of range: TimeRange) -> TimeRange {
         let passed = (range.start % length + length) % length
         return TimeRange(start: range.start, end: min(range.end, range.start - passed + length))

@@ -5,7 +5,7 @@ internal import RemoteWrite
 
 /// Single requests for samples, exemplars and metadata.
 extension ReadServer {
-    /// The maximum size in bytes of a response with samples, both before and after decompression.
+    /// The maximum size in bytes of a non-streamed remote read response, both before and after decompression.
     ///
     /// Such a response is held in memory as a whole.
     private static let maximumAnswerSize = 256 << 20

@@ -38,7 +38,8 @@ struct Selection {
 
     /// Splits the selection in two by the values of a label; nil if no label tells its series apart.
     ///
-    /// The halves get opposite matchers, so together they cover all series, even if the server's lists are incomplete.
+    /// The halves get opposite matchers, so together they cover all series of the selection. This holds even if the
+    /// server returns incomplete lists of label names or values.
     func halvesOfSeries(on server: ReadServer) async throws -> [Selection]? {
         guard matchers.count < Self.maximumMatcherCount else { return nil }
         let parameters = [("match[]", namedMatchers.selectorText)] + ReadServer.parameters(range)

@@ -55,8 +55,8 @@ package final class HTTPServer: Service {
     /// - Parameters:
     ///   - hosts: The hosts that the server answers for; nil for all.
     ///   - corsOrigins: Origins of web pages that may read responses; `*` is every origin.
-    ///   - ignoredTenants: Records the tenants that requests name, if these names are ignored because all data belong
-    ///     to one tenant.
+    ///   - ignoredTenants: Records the tenant names that clients send while `auth.mode` is `none`. The server ignores
+    ///     the names in that mode, because all data belong to one tenant.
     ///   - allowsFederation: Whether a request may read the data of several tenants.
     ///   - isStopping: Whether the server is shutting down; then each connection ends with its next response.
     ///   - protect: Adds TLS to an accepted connection; nil for connections without TLS.

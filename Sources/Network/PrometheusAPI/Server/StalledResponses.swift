@@ -2,7 +2,8 @@ internal import NIOCore
 
 /// Closes a connection or an HTTP/2 stream whose client has stopped reading a response.
 ///
-/// The idle timeout does not apply while a response is written, so the response would keep its memory and file forever.
+/// The idle timeout does not apply while a response is written. Without this handler, a stalled response would
+/// therefore hold its memory forever, and also its spool file if it has one.
 final class StalledResponses: ChannelInboundHandler, RemovableChannelHandler {
     typealias InboundIn = NIOAny
 

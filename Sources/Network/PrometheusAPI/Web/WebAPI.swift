@@ -139,7 +139,7 @@ package struct WebAPI: Sendable {
             switch caller?.tenants {
             case .only(let tenants): tenants.map(\.name)
             case .all: nil
-            // The request has no authenticated caller, but a proxy may have named its tenants.
+            // The request has no authenticated caller, but a proxy may have named tenants in the request.
             case nil: context.requestedTenants.map { [$0.text] }
             }
         return JSONBuffer([

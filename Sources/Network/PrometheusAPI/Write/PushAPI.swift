@@ -41,8 +41,8 @@ package struct PushAPI: Sendable {
             // have to be reported as an error. Refused metadata, and refused exemplars in 1.0, need no error, because
             // no client checks those counts.
             var response = WriteResponse.response(to: outcome, needsAllExemplars: version == .two)
-            // Omit the counts from a successful 1.0 response. Prometheus reads the counts even in 1.0, and would report
-            // any data that is missing from them as failed.
+            // Omit the counts from a successful 1.0 response, because they do not include refused exemplars. Prometheus
+            // reads the counts even in 1.0, and would report those exemplars as failed.
             if version == .two || response.status.kind != .successful {
                 Self.setCounts(of: outcome, on: &response)
             }

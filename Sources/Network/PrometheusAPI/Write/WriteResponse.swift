@@ -4,7 +4,7 @@ internal import Hummingbird
 
 /// The statuses and texts with which writes are answered.
 enum WriteResponse {
-    /// The meaning of each status, for the reference of routes.
+    /// The meaning of each HTTP status, for the documentation of the write routes.
     static let answers: KeyValuePairs<Int, String> = [
         204: "everything is stored",
         200:

@@ -205,7 +205,9 @@ package struct ServerComparison: Sendable {
         return root
     }
 
-    /// Whether `/api/v1/query` returns 404; if the path exists, the empty query fails with another status.
+    /// Whether `/api/v1/query` returns 404.
+    ///
+    /// The request contains no query, so a server that has this path responds with a different error status.
     private func lacksQueries(_ client: Client) async throws -> Bool {
         try await answer(client.request(to: "query"), from: client).status == 404
     }
