@@ -34,8 +34,10 @@ public struct CompactionPlan: Sendable, Equatable {
     static let comparisonTime: Int64 = 300_000
     /// The number of blocks with late samples that makes a merge with the day's blocks worthwhile.
     static let lateCount = 8
-    /// The total size in bytes at which late blocks no longer wait for more late samples, if their day is already in
-    /// the bucket.
+    /// The limit in bytes on the total size of a day's blocks with late samples that wait for a merge.
+    ///
+    /// If a day is already in the bucket, these blocks are normally not merged to the day level until late samples stop
+    /// arriving. Once the blocks reach this limit, they no longer wait.
     static let largestWaitingSize = 1 << 30
 
     /// The jobs, in order of time.
@@ -186,8 +188,8 @@ public struct CompactionPlan: Sendable, Equatable {
 
     /// Returns the `count` smallest blocks, in the order of the catalog.
     ///
-    /// The results of earlier merges tend to be larger, so they are not rewritten before the other blocks have been
-    /// merged.
+    /// Choosing the smallest blocks avoids rewriting the same samples repeatedly, because the results of earlier merges
+    /// tend to be larger than the blocks that have not been merged yet.
     private static func smallest(_ count: Int, of blocks: [BlockRecord]) -> [BlockRecord] {
         blocks.indices.sorted { (blocks[$0].size, $0) < (blocks[$1].size, $1) }
             .prefix(count).sorted().map { blocks[$0] }

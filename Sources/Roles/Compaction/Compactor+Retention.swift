@@ -60,7 +60,10 @@ extension Compactor {
         }
     }
 
-    /// Records the policy, and makes a plan that also respects earlier policies whose delay is not over.
+    /// Records the policy in the store, and returns the plan for removing expired samples.
+    ///
+    /// A change of policy takes effect after a delay. Until then, the plan also keeps the samples that the replaced
+    /// policy keeps.
     private func plan(
         _ policy: RetentionPolicy,
         of tenant: TenantID,

@@ -29,7 +29,9 @@ public final class Compactor: Sendable {
     private let board = StatusBoard()
     let metrics = CompactionMetrics()
 
-    /// The number of days at which a pass stops listing blocks, and merges these days before it lists more.
+    /// The approximate maximum number of days that are queued for merging.
+    ///
+    /// When a pass has found this many days, it merges them before it lists more blocks.
     private static let maximumQueue = 10_000
     /// The maximum number of catalog rows or tenants in one call of the store.
     static let pageSize = 1000

@@ -14,8 +14,8 @@ public struct DistributorSettings: Sendable, Equatable {
     ///
     /// A request that is larger than the limit is accepted if no other request is in flight.
     ///
-    /// Tenants that use less than their share may exceed the limit by a quarter; the same holds for
-    /// ``maximumInFlightRequests``.
+    /// At the limit, requests of tenants that are within their fair share are still accepted, until the total is 25 %
+    /// above the limit. The same holds for ``maximumInFlightRequests``.
     public var maximumInFlightBytes = 512 << 20
     /// The maximum number of requests that are received and processed at the same time.
     public var maximumInFlightRequests = 2000

@@ -103,7 +103,8 @@ final class ElectionMetrics: Sendable {
     func removeCounters(unless isKnown: (HAClusterID) -> Bool) {
         let counted = deduplicated.withLock { Array($0.keys) }
         for cluster in counted.filter({ !isKnown($0) }).prefix(Self.maximumRemovals) {
-            // Destroy the counter under the lock, so that a returning cluster cannot get the series that is removed.
+            // Destroy the counter under the lock. Otherwise, if the cluster sent a request at this moment, the metrics
+            // factory could hand out the same counter again just before that counter is destroyed.
             deduplicated.withLock { counters in
                 if let counter = counters.removeValue(forKey: cluster) { counter.destroy() }
             }

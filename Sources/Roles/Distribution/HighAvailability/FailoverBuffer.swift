@@ -34,7 +34,7 @@ struct FailoverBuffer: Sendable {
     private var queues: [HAClusterID: Queue] = [:]
     private var lastNumber = 0
     private(set) var size = 0
-    /// The total size in bytes of the buffered requests that have stayed in decoded form instead of being compacted.
+    /// The total size in bytes of the buffered requests that have stayed in decoded form instead of being compressed.
     private var decodedSize = 0
 
     /// - Parameter limit: The maximum size in bytes of the buffer, for all HA clusters together.
@@ -42,7 +42,7 @@ struct FailoverBuffer: Sendable {
 
     /// The number of bytes left for requests that stay decoded.
     ///
-    /// Decoded requests may fill only a quarter of the buffer, because they are ten times larger than compacted ones.
+    /// Decoded requests may fill only a quarter of the buffer, because they are ten times larger than compressed ones.
     var roomForDecoded: Int { max(0, limit / 4 - decodedSize) }
 
     /// - Returns: How many requests were dropped to make room; the new one may be among them.
@@ -115,16 +115,17 @@ struct FailoverBuffer: Sendable {
 
 /// The series of a request in the failover buffer.
 ///
-/// Large requests stay in decoded form while there is room. Compacting a request takes as long as decoding it, and is
-/// usually wasted because the elected replica delivers the same samples a moment later.
+/// A request is either kept in decoded form or compressed into a ``CompactSeries``. Large requests stay decoded while
+/// there is room. Compressing a request takes as long as decoding it, and is usually wasted because the elected replica
+/// delivers the same samples a moment later.
 enum BufferedSeries: Sendable {
     case decoded(DecodedRequest, size: Int)
     case compact(CompactSeries)
 
-    /// A request with fewer series is always compacted, because that is quick and may save a lot of memory.
+    /// A request with fewer series is always compressed, because that is quick and may save a lot of memory.
     private static let fewSeries = 256
 
-    /// - Parameter room: The maximum size in bytes up to which the request may stay decoded; a larger one is compacted.
+    /// - Parameter room: The maximum size in bytes at which the request may stay decoded; a larger one is compressed.
     init(_ request: DecodedRequest, room: Int) {
         let size = request.scratch.series.capacity
         let staysDecoded = request.scratch.series.rows.count >= Self.fewSeries && size <= room

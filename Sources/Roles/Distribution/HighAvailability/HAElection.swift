@@ -262,7 +262,9 @@ struct HAElection: Sendable, Equatable {
 
     /// The sample time, or `Int64.min` if it is far ahead of the clock.
     ///
-    /// The time is not lowered to `now`, because each row that repeats it would then drop the latest samples again.
+    /// Clamping the time to `now` would lose samples, because later rows from the store may repeat the same future
+    /// time. Each such row would move ``Elected/startTime`` up to the present, and samples up to `startTime` are
+    /// dropped.
     private static func plausible(_ time: Int64, at now: Int64) -> Int64 {
         isMore(time, than: now, by: maximumLead) ? .min : time
     }

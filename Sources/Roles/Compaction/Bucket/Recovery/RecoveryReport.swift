@@ -8,7 +8,7 @@ package struct RecoveryOptions: Sendable {
         case leave, enter, discard
     }
 
-    /// How to treat the deletion requests of a database that was lost while it waited to become the owner.
+    /// How to treat the deletion requests of a database that was lost while it waited to become the bucket's owner.
     package enum Unconfirmed: String, Sendable, CaseIterable {
         case apply, ignore
     }
@@ -18,8 +18,8 @@ package struct RecoveryOptions: Sendable {
         case none
         /// The objects of a database that no longer exists.
         ///
-        /// The objects are added only if the bucket has objects of exactly one such database, and the catalog lacks no
-        /// blocks of this database's own store.
+        /// The objects are added only if two conditions hold. The bucket has objects of exactly one database that no
+        /// longer exists, and the catalog already lists all live blocks under this database's own key prefix.
         case predecessor
         case store(String)
     }

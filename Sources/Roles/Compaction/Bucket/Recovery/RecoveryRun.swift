@@ -193,7 +193,9 @@ struct RecoveryRun {
         for block in marked { try await retireIfReplaced(block) }
     }
 
-    /// Adds the obsolete objects that may have the samples of dropped blocks; compaction merges the duplicates.
+    /// Adds obsolete objects to the catalog if they may still hold the samples of blocks that an operator has dropped.
+    ///
+    /// These objects may also duplicate samples of live blocks. Compaction later merges the duplicates.
     mutating func enterCopies(
         foundBy search: DroppedBlockSearch,
         _ onProgress: CatalogRecovery.Progress

@@ -113,8 +113,8 @@ package struct BucketSurvey {
 
     /// Returns the unknown objects that a recovery could add to the catalog.
     ///
-    /// These are the objects of this store, and those of other databases that have not written their owner mark since
-    /// this database was created.
+    /// These are the unknown objects of this store, and the objects of other databases that seem to be gone. Another
+    /// database seems to be gone if it has not written its owner mark since this database was created.
     mutating func finish() async throws -> UnknownObjects {
         for index in others.indices {
             others[index].mark = try await BucketOwner(bucket).intactMark(

@@ -187,9 +187,10 @@ package struct BucketSweep: Sendable {
             try await catalog.deletions(of: nil, overlapping: .all).map { ByteString($0.name) }
         )
         settled.formIntersection(survey.deletions.map { ByteString($0.name) })
-        // Keep the requests while descriptions are missing or objects are unknown. Once a request to undo a deletion is
-        // removed, no document in the bucket records the undoing. A recovery can then infer the undoing only from the
-        // descriptions of the blocks and from the absence of retirement marks.
+        // Treat no request as settled while blocks lack descriptions or this store has unknown objects. A request to
+        // undo a deletion is the only document in the bucket that says that the deletion was undone. Without the
+        // request, a recovery has to infer that fact from the descriptions of the blocks and from the absence of
+        // retirement marks.
         if try await !catalog.undescribedBlocks(limit: 1).isEmpty || survey.own.count > 0 {
             settled = []
         }

@@ -11,9 +11,9 @@ package struct ObjectCheck: Sendable {
 
     /// Checks the objects that are due.
     ///
-    /// One call reads at most about twice the number of bytes that an average call must read to cover all objects
-    /// within ``MovingSettings/checkingTime``. This spreads out the checks when many objects are due at once, as after
-    /// an import.
+    /// To check all objects within ``MovingSettings/checkingTime``, each call must read a certain number of bytes on
+    /// average. A call stops at about twice that number. This spreads out the checks when many objects are due at once,
+    /// as after an import.
     ///
     /// - Throws: `StoreError`, `ObjectStoreError`, `BlockElsewhere`.
     package func checkDueObjects() async throws -> [Damage] {
