@@ -58,8 +58,8 @@ package struct IdentityFiles: Sendable, Equatable {
                 throw .unreadable(part, path: path, reason: Self.lastError)
             }
             guard count > 0 else {
-                // If the text encoding cannot be decoded, use the raw bytes. They are still usable, because in PEM only
-                // comments can contain non-ASCII characters.
+                // Convert the file to UTF-8. If it is neither valid UTF-8 nor valid UTF-16, return the raw bytes. They
+                // can still be valid PEM, because only the comments of a PEM file can contain non-ASCII characters.
                 return (try? FileText.decode(bytes)).map { Array($0.utf8) } ?? bytes
             }
             bytes.append(contentsOf: buffer[..<count])

@@ -7,8 +7,8 @@ package final class IngesterServer: Sendable {
 
     /// - Parameters:
     ///   - ingester: The ingester that handles the calls.
-    ///   - admission: Refuses calls that are meant for other ingesters, and reads of lost samples; nil admits all
-    ///     calls.
+    ///   - admission: Refuses calls that are meant for another ingester. It also refuses reads that may select samples
+    ///     which this ingester has accepted but no longer has. If nil, all calls are admitted.
     ///   - positions: Provides the replication position of the database, which is sent with each response.
     ///   - executors: Returns the executor for a tenant's calls, so that they do not hold up other tenants; nil for the
     ///     default executor.

@@ -9,13 +9,14 @@ struct PushReceiver: Sendable {
     let isFromClients: Bool
     /// Whether the client was told that it may send ``TraceMessage``.
     let takesTraces: Bool
-    /// Whether the client can read replies with receipts.
+    /// Whether the client asked for a receipt in each reply; a receipt is a number with which it can undo the write.
     let sendsReceipts: Bool
     /// Returns the executor that processes a tenant's large batches.
     let executors: @Sendable (TenantID) -> (any TaskExecutor)?
     /// Returns the executor for a tenant's small batches.
     ///
-    /// If it returns nil, the batch runs on the thread of the connection, which avoids waking two other threads.
+    /// If it returns nil, the batch runs on the thread of the connection. That avoids two thread switches: one to the
+    /// executor, and one back to the connection to send the reply.
     let shortWorkExecutors: @Sendable (TenantID) -> (any TaskExecutor)?
     /// Maximum number of batches of this stream that are processed at the same time; reading pauses at this limit.
     let maximumConcurrentWrites: Int

@@ -74,8 +74,8 @@ struct S3Response {
         do {
             root = try await document(upTo: Self.maximumListSize)
         } catch let failure as AttemptFailure where failure.reason == .missing {
-            // A listing names no object. If the service reports a missing object anyway, it has taken the bucket name
-            // for an object key.
+            // A list request contains no object key. So if the service reports a missing object, it has mistaken the
+            // bucket name in the path for an object key.
             throw AttemptFailure(
                 .refusal,
                 "the bucket cannot be listed; objects.endpoint must not end with its name (\(failure.cause))"
