@@ -33,9 +33,9 @@ enum IgnoredRestriction {
     private static let timeSuffixes = ["", "time", "timestamp", "date"]
     /// The parameter names with which a client may try to choose the tenant.
     private static let tenantNames = ["tenant", "tenantid", "orgid", "xscopeorgid"]
-    /// The earliest time that a value must have to count as a timestamp rather than as a plain number.
+    /// The earliest plausible timestamp, in milliseconds since the Unix epoch; it is in the year 2001.
     ///
-    /// It is in the year 2001, in milliseconds since the Unix epoch.
+    /// A parameter value that stands for an earlier time is taken to be a plain number.
     private static let earliestTime: Int64 = 1_000_000_000_000
 
     /// Throws a `bad_data` error if an undeclared parameter seems meant to restrict a deletion, or names another tenant.
@@ -132,7 +132,7 @@ enum IgnoredRestriction {
     }
 
     private static func isPolicy(_ letters: String) -> Bool {
-        // The delay decides when a policy takes effect, not what it removes.
+        // Ignore `retention_change_delay`, which decides when a policy takes effect, not what the policy removes.
         guard letters != "retentionchangedelay" else { return false }
         return letters.contains("retention") || policyNames.contains(letters)
             || Suggestion.closest(to: letters, among: ["retention", "retentionrules"]) != nil

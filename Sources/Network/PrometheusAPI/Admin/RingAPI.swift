@@ -9,8 +9,10 @@ internal import JSONCoding
 package struct RingAPI: Sendable {
     /// Removes an ingester from the ring.
     ///
-    /// If samples could be missing after the removal, the ingester is removed only if `force` is true. The result then
-    /// explains why samples may be missing; otherwise it is nil. Throws ``ForgetRefusal``.
+    /// If samples could be missing after the removal, the ingester is removed only if `force` is true.
+    ///
+    /// - Returns: The reason why samples may be missing after a forced removal; nil if no samples are at risk.
+    /// - Throws: ``ForgetRefusal``.
     package typealias Forget = @Sendable (_ instance: String, _ force: Bool) async throws -> String?
 
     private let members: @Sendable () async -> [ShownMember]

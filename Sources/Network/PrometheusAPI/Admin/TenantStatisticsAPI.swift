@@ -10,8 +10,8 @@ package struct TenantStatisticsAPI: Sendable {
     let statistics: @Sendable (TenantID?) async -> ClusterStatistics
 
     /// - Parameters:
-    ///   - replicationFactor: The number of ingesters that hold each series, and so how often a series is counted in
-    ///     the sums that `statistics` returns.
+    ///   - replicationFactor: The number of ingesters that hold each series. The sums that `statistics` returns count
+    ///     each series this many times.
     ///   - statistics: Adds up the ingesters' statistics for one tenant, or for all tenants if passed nil.
     package init(
         replicationFactor: Int,

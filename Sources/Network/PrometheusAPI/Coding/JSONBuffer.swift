@@ -111,7 +111,7 @@ package struct JSONBuffer {
         raw("}")
     }
 
-    /// Writes milliseconds as seconds, with three decimals unless they are zero.
+    /// Writes milliseconds as seconds with three decimals; a whole number of seconds gets no decimals.
     package mutating func timestamp(_ milliseconds: Int64) {
         if milliseconds < 0 { raw("-") }
         let magnitude = milliseconds.magnitude

@@ -2,7 +2,7 @@ internal import NIOCore
 internal import Querying
 internal import Synchronization
 
-/// A format in which samples are exposed.
+/// Writes samples in one exposition format.
 protocol ExpositionWriter {
     /// The output that has not been taken yet.
     var bytes: ByteBuffer { get set }
@@ -21,8 +21,9 @@ protocol ExpositionWriter {
 final class ExpositionAnswer: Sendable {
     enum Result {
         case short(ByteBuffer)
-        /// The response is too long for memory, so part of it is in a file; it is compressed if the client asked for
-        /// that.
+        /// A response that is too long for memory, and is therefore partly in a file.
+        ///
+        /// The response is already compressed if the client asked for compression.
         case long(AnswerSpool)
     }
 

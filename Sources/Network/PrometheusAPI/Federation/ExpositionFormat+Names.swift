@@ -12,9 +12,9 @@ extension ExpositionFormat {
         var isClassic = false
         if case .histogram(let histogram) = sample.value { isClassic = histogram.usesCustomBounds }
         guard isClassic || !allowsAnyName else { return sample.labels }
-        // Whether a label keeps its name. A histogram with custom bounds is exposed as a classic histogram, to whose
-        // buckets the text writer or the client adds an `le` label. If the series already has an `le` label, that label
-        // is therefore renamed.
+        // Whether a label keeps its name. A histogram with custom bounds is exposed as a classic histogram, so the text
+        // writer or the client adds an `le` label to each bucket. If the series has its own `le` label, that label must
+        // be renamed to avoid a collision.
         func stays(_ name: String) -> Bool {
             !(isClassic && name == "le")
                 && (allowsAnyName || MetricsSyntax.isPlain(name, as: .label))

@@ -19,7 +19,9 @@ struct ExpositionText: ExpositionWriter {
     /// A histogram's `# TYPE` line covers the metrics that have its name plus `_bucket`, `_count` or `_sum`.
     private var histograms: [String] = []
 
-    /// The maximum size in bytes of a classic histogram's labels, which are repeated for each bucket.
+    /// The limit in bytes on the size of a histogram's labels multiplied by the number of its bucket bounds.
+    ///
+    /// The classic form repeats the labels for each bucket, so a histogram above this limit is omitted.
     private static let maximumRepeatedSize = 4 << 20
 
     init(_ format: ExpositionFormat) { self.format = format }

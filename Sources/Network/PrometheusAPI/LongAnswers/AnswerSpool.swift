@@ -123,9 +123,9 @@ struct AnswerSpool: Sendable {
         func part(of range: Range<Int>) throws -> ByteBuffer {
             guard range.lowerBound < stored, let file else {
                 let start = last.readerIndex + range.lowerBound - stored
-                // If more than 64 KiB remain, send the last kilobyte in a separate write, so that the memory claim
-                // stays alive until the client has read the bytes before it. A single write would release the claim too
-                // early: a write of any size returns at once, and only the next write waits for the client.
+                // A write of any size returns at once, and only the next write waits for the client. The memory claim
+                // is released after the last write, possibly before the client has read those bytes. So if more than
+                // 64 KiB remain, keep the last kilobyte for a separate write, which waits for the client.
                 let count = range.count > 64 << 10 ? range.count - 1024 : range.count
                 return last.getSlice(at: start, length: count) ?? ByteBuffer()
             }

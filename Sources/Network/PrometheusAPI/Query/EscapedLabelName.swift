@@ -1,4 +1,7 @@
-/// Label names in URL paths, where `U__` starts a name with `_HEX_` escapes.
+/// Decodes escaped label names in URL paths.
+///
+/// An escaped name starts with `U__`. In the rest, `__` stands for an underscore, and a hexadecimal code point between
+/// underscores stands for that character. For example, `U__a_2e_b` means `a.b`.
 enum EscapedLabelName {
     /// Returns the label name with its escapes decoded; nil if an escape is invalid.
     ///

@@ -123,7 +123,7 @@ extension QueryAPI {
         .partialResponse,
     ]
 
-    /// Makes a route that is served under every API prefix, and returns only 200 or the errors common to all routes.
+    /// Makes a route under every API prefix, for an endpoint that answers only 200 or an error common to all routes.
     ///
     /// - Parameter answer: A description of the JSON response.
     func route(

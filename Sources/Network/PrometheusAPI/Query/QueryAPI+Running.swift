@@ -89,7 +89,8 @@ extension QueryAPI {
 
     /// Returns a predicate that tells whether a query belongs to the caller.
     ///
-    /// The predicate takes the tenants of a query, and is true if the request names every tenant that owns the query.
+    /// The predicate takes the tenants of a query. It returns true if all of their ``TenantSet/owners`` are among the
+    /// tenants that the caller's request names.
     private static func own(
         _ context: APIContext
     ) throws(TenantError) -> @Sendable (TenantSet) -> Bool {

@@ -92,7 +92,7 @@ extension QueryAPI {
         return .success(["yaml": "global:\n  scrape_interval: \(interval)\n"])
     }
 
-    /// Responds with the runtime information, in which values that are specific to Go are 0 or empty.
+    /// Responds with the runtime information; the fields that apply only to Go programs are 0 or empty.
     ///
     /// The response has every key that Prometheus sends, because some clients need all of them.
     @Sendable private func runtimeInformation(

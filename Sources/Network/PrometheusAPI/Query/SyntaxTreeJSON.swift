@@ -1,10 +1,10 @@
 internal import MetricsModel
 internal import PromQL
 
-/// Writes syntax trees as the nodes of `parse_query`.
+/// Writes syntax trees in the JSON format of the `parse_query` endpoint.
 ///
-/// A node always has all its keys. Times and durations are in milliseconds. The parser limits the depth of a tree, and
-/// with it the recursion here.
+/// A node always has all its keys. Times and durations are in milliseconds. The recursion in this type is bounded,
+/// because the parser limits the depth of a tree.
 struct SyntaxTreeJSON {
     var json = JSONBuffer()
 

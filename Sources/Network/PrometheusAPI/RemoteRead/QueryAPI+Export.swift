@@ -79,9 +79,9 @@ extension QueryAPI {
         }
     }
 
-    /// A parsed time in this range shows that the client has sent milliseconds instead of seconds.
+    /// The parsed times that result if a client sends a present-day timestamp in milliseconds instead of seconds.
     ///
-    /// Parsing multiplies a time by 1000, so a present-day timestamp in milliseconds ends up in this range.
+    /// The parser expects seconds and multiplies the value by 1000, so these times are 1000 times too large.
     private static let timesInMilliseconds: Range<Int64> =
         100_000_000_000_000..<10_000_000_000_000_000
     /// The maximum number of selectors; each selector is a read with its own time limit.

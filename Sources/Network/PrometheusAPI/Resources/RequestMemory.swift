@@ -34,9 +34,9 @@ final class RequestMemory: Sendable {
 
     /// Charges for the whole response body, after the query has released its own memory.
     ///
-    /// Because the body is already allocated, a tenant that exceeds its share is still granted this charge, as long as
-    /// the total of all tenants stays within an eighth above the memory limit. Tenants within their share may take the
-    /// total to a quarter above the limit, so another eighth is left for them.
+    /// The body is already allocated, so the charge is granted even if the tenant exceeds its share. In that case, the
+    /// total of all tenants may reach 9/8 of the memory limit. For tenants within their share, the total may reach
+    /// 10/8 of the limit, so the last eighth stays available to those tenants.
     func keepText(_ size: Int) throws(MemoryShortage) {
         do { try text.cover(size) } catch {
             guard error.refusal != .crowded, error.needed - error.limit <= error.limit / 8 else {

@@ -111,8 +111,8 @@ struct APIError: Error {
     }
 
     private init(shortage: MemoryShortage) {
-        // A retry cannot help if the tenant's queries alone exceed the memory limit, or if one response exceeds the
-        // limit on disk, so do not answer 429.
+        // Do not answer 429 if a retry cannot help. That is the case if the tenant's queries alone exceed the memory
+        // limit, or if a single response exceeds the size limit for spool files.
         let isHopeless =
             shortage.refusal == .limit
             && (shortage.use == .queries || shortage.use == .spool && !shortage.mayFitAlone)

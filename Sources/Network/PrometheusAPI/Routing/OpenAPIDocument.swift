@@ -109,8 +109,7 @@ enum OpenAPIDocument {
         return text
     }
 
-    /// Returns the schema of a parameter, which is an array if its name ends with `[]`, because it can then be
-    /// repeated.
+    /// Returns the schema of a parameter; a parameter whose name ends with `[]` can be repeated, and so is an array.
     private static func schema(_ parameter: Route.Parameter) -> String {
         parameter.name.hasSuffix("[]") ? "{type: array, items: {type: string}}" : "{type: string}"
     }

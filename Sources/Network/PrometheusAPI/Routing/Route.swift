@@ -70,7 +70,7 @@ struct Route: Sendable {
     /// All paths of the route, the usual one first; `{name}` stands for one path segment.
     let paths: [String]
     let access: Access
-    /// Whether requests can change data or the state of the process; browsers may not send such requests cross-site.
+    /// Whether requests can change data or the state of the process; if so, cross-origin requests are refused.
     let changesState: Bool
     /// The scope that an access token needs; nil if the route needs no token.
     let scope: Scope?

@@ -93,7 +93,9 @@ extension Router where Context == APIContext {
 private struct RouteMiddleware: RouterMiddleware {
     let route: Route
 
-    /// The header that, by convention, marks requests from a web page with its own sign-in form.
+    /// The header by which a web page signals that it has its own sign-in form.
+    ///
+    /// By convention, a 401 response then omits the Basic challenge, so that the browser shows no password prompt.
     private static let requestedWith = HTTPField.Name("X-Requested-With")
 
     func handle(

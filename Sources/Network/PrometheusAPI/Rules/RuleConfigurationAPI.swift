@@ -18,7 +18,9 @@ package struct RuleConfigurationAPI: Sendable {
 
     /// The maximum number of versions of a group that are shown.
     private static let maximumHistory = 100
-    /// The history ends once the documents of its versions reach this size in bytes.
+    /// The size limit in bytes for the history of a group in a response.
+    ///
+    /// Versions are listed newest first, until their documents together reach this size.
     private static let maximumHistorySize = 8 << 20
     /// The base paths of this API: first Mimir's path under each prefix, then the two paths of Cortex.
     ///
@@ -57,8 +59,8 @@ package struct RuleConfigurationAPI: Sendable {
     private static let groupIsRefused =
         "a group is in a file in `rules.directory`, or the client may not read its `source_tenants`; nothing is stored"
 
-    /// - Parameter states: The API that answers requests for rule states in Prometheus' JSON format, which share a path
-    ///   with the list of groups.
+    /// - Parameter states: The API that reports rule states in Prometheus' JSON format. It shares the path
+    ///   `/api/v1/rules` with the list of groups, so the route for that list forwards such requests to it.
     func routes(beside states: RulesAPI? = nil) -> [Route] {
         // Also accept the read scope, because Grafana lists the groups with a read-only token.
         reading(beside: states).map { route in

@@ -100,7 +100,8 @@ struct RuleFilter {
     private func checkWork(for groups: [EvaluatedGroup]) throws {
         guard !selectors.isEmpty else { return }
         let matchers = selectors.joined()
-        // The work for one byte of a label's value, by label name; at worst, RE2 runs each instruction for each byte.
+        // Map each label name to the number of steps that its matchers need for each byte of the label's value. At
+        // worst, RE2 runs every instruction for each byte, and `programSize` counts 24 bytes per instruction.
         let weights = Dictionary(
             matchers.map { (ByteString($0.name), $0.isCostly ? 1 + $0.programSize / 24 : 1) },
             uniquingKeysWith: +
