@@ -90,11 +90,14 @@ package final class LimitsInForce: Sendable {
         }
     }
 
-    /// Applies override rows from the store, unless newer versions are already in force.
+    /// Applies override rows from the store.
     ///
-    /// - Parameter version: nil if `rows` is only a subset of the store's rows. Otherwise `rows` is complete. In that
-    ///   case, if a tenant's stored limits in memory have a version of at most `version`, the tenant's row replaces
-    ///   them even if the row is older. If that tenant has no row, its stored limits are removed from memory.
+    /// Normally, a row replaces a tenant's stored limits in memory only if the row is newer. If `version` is given, the
+    /// store also wins for every tenant whose version in memory is at most `version`. For these tenants, an older row
+    /// replaces the stored limits too, and a missing row removes them.
+    ///
+    /// - Parameter version: The highest version in memory that may be rolled back or removed. It must be nil unless
+    ///   `rows` contains all rows of the store.
     /// - Returns: The rows that this version of Engram does not fully understand.
     func apply(
         stored rows: [TenantOverridesRow],

@@ -1,4 +1,4 @@
-/// Decides which partitions a worker borrows from workers that have died while the store is unavailable.
+/// Decides, during an outage of the store, which partitions a worker borrows from dead workers.
 ///
 /// A borrowed partition is evaluated without a lease.
 ///

@@ -52,7 +52,7 @@ package struct OverridesReader {
     ///   - path: The path of the file, for messages.
     ///   - defaults: The limits that a tenant has if the file does not say otherwise.
     ///   - isStrategySet: Whether the configuration sets the ingestion rate strategy.
-    ///   - isConverting: Whether values are converted so that they keep their Cortex meaning; see ``LimitsReader``.
+    ///   - isConverting: Whether a Cortex or Mimir file is being converted for Engram; see ``LimitsReader``.
     package init(
         path: String,
         defaults: TenantLimits,
@@ -152,8 +152,9 @@ package struct OverridesReader {
         return tenants
     }
 
-    /// - Parameter isGreatest: Whether the values are hard limits, that is, upper bounds for the overrides API. The
-    ///   ingestion rate strategy does not matter for hard limits.
+    /// - Parameter isGreatest: Whether the values are hard limits, that is, upper bounds for the overrides API. If
+    ///   so, `ingestion_rate` causes no warning about an unset ingestion rate strategy, because the strategy does not
+    ///   matter for a hard limit.
     private mutating func entry(
         _ node: YAMLNode,
         _ place: String,

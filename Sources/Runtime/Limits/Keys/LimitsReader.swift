@@ -48,7 +48,11 @@ package struct LimitsReader {
 
     /// The path of the section that contains the limits, for messages.
     private let section: String
-    /// Whether values are converted so that they keep their Cortex meaning, instead of causing a warning.
+    /// Whether a Cortex or Mimir file is being converted for Engram.
+    ///
+    /// For some limits, 0 means something different in Cortex than in Engram. Normally, such a 0 causes a warning. A
+    /// conversion instead keeps the Cortex meaning: it drops the 0, and sets a Boolean limit in its place if one is
+    /// needed. A conversion also skips null values.
     private let isConverting: Bool
     /// Creates the error for a name that is not a known limit.
     private let unknown: (Name, _ place: String) -> ConfigurationError
