@@ -8,7 +8,10 @@ struct RuleMatching: Sendable {
     let key: RuleGroupKey
     private let group: RuleGroup
     private let original: [RuleState]
-    /// The rule states, and only those abandoned series and departed rules that the matching has added.
+    /// The group state that the matching produces.
+    ///
+    /// It has the states of all rules. Its `abandoned` and `departed` lists start empty, so they hold only what the
+    /// matching adds. The queue appends these additions to the group's own lists.
     private(set) var result = GroupState()
 
     init(_ key: RuleGroupKey, _ entry: ScheduledGroup) {

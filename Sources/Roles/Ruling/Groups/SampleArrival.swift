@@ -26,7 +26,8 @@ extension GroupState {
         if let saved = arrival?.newest, saved > latest { arrival = nil }
         guard let time else { return }
         guard time <= latest else {
-            // Drop the saved timestamp too. It would no longer advance, so senders that are active would look silent.
+            // Drop the saved timestamp too. It cannot advance while the new timestamps are dropped, so active senders
+            // would look silent.
             arrival = nil
             return
         }

@@ -16,8 +16,9 @@ struct ScheduledGroup: Sendable {
     var retryAt: Int64 = 0
     /// When the group was last taken from the queue.
     var takenAt: Int64 = .min
-    /// The number of evaluations that were due in the group's last turn, if the turn ended before all of them had run;
-    /// otherwise nil.
+    /// The number of evaluations that were due when the group was last taken from the queue.
+    ///
+    /// It is set only if the group reached its time limit (`Ruler.turnSeconds`) before all of them had run.
     var unfinishedCount: Int?
     /// Whether the cluster did not answer in the last evaluation.
     var isPostponed = false

@@ -44,9 +44,9 @@ final class ObjectiveRules: Sendable {
     /// The shortcuts, by the text of their expression.
     let shortcuts: [ByteString: Shortcut]
 
-    /// - Parameter shortcuts: One entry for each rule: the rule's shortcut, or nil if the caller knows none. A rule
-    ///   without a shortcut gets the shortcut `absent` if its expression applies `absent()` to the counters of total
-    ///   events.
+    /// - Parameter shortcuts: One entry for each rule: the rule's shortcut, or nil if the caller knows none. For a nil
+    ///   entry, the initializer checks whether the rule's expression applies `absent()` to the counters of total
+    ///   events. If so, the rule gets the shortcut `absent`.
     init(_ objective: Objective, rules: [Rule], shortcuts: [Shortcut?]) {
         self.objective = objective
         self.shortcuts = zip(rules, shortcuts).reduce(into: [:]) { all, pair in

@@ -5,7 +5,7 @@ internal import Synchronization
 
 /// Tracks the progress of the samples and recordings that a group reads.
 extension Ruler {
-    /// Records that the process was paused for a while, so the senders may have a backlog.
+    /// Records that this process was paused and accepted no writes, so the senders may have a backlog of samples.
     func noteInterruption(at now: Int64) { queue.withLock { $0.noteInterruption(at: now) } }
 
     /// The timestamp of the newest sample that clients have sent for the tenant whose data the group reads.

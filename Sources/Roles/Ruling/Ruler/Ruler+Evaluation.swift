@@ -236,7 +236,8 @@ extension Ruler {
         )
         var state = state
         state.stopForDeletedTenant(due.group)
-        // The group stays in the queue, so `releaseMemoryOfEndedGroups` does not release its claim.
+        // Release the group's memory claim here. `releaseMemoryOfEndedGroups` handles only groups that have left the
+        // queue, and a suspended group stays in the queue.
         claims.withLock { $0[due.key] = nil }
         guard await save(state, of: due.key, due.partition) != .lost else { return }
         queue.withLock { $0.evaluated(due, state, at: now) }

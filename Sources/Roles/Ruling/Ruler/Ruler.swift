@@ -154,8 +154,9 @@ package final class Ruler: Sendable {
         }
         for tenant in queue.withLock({ $0.tenantsWithNewAlerts }) {
             let states = try await store.groupStates(of: tenant, logger: logger) { _ in true }
-            // Repeat at once if a receipt or an evaluation has changed a group meanwhile, because the states of removed
-            // groups may be deleted before the next call.
+            // If a delivery receipt or an evaluation changes a group during `takeOverAlerts`, the queue rejects the
+            // result for that group. Retry at once, because the alerts may come from the stored states of removed
+            // groups. Those states may be deleted before the next call of `share(at:)`.
             for _ in 0..<Self.takeOverTries where queue.withLock({ $0.awaitsAlerts(of: tenant) }) {
                 takeOverAlerts(of: tenant, from: states)
             }

@@ -29,7 +29,8 @@ struct TemplateCall {
         case .print, .println, .html, .js, .urlquery:
             try budget.spend(onTextOf: arguments.reduce(0) { $0 + $1.size })
         case .eq:
-            // The first argument is compared with each of the others.
+            // `eq` compares the first argument with each of the others. A comparison is charged the size of its smaller
+            // operand.
             for argument in arguments.dropFirst() {
                 try budget.spend(bytes: min(argument.size, arguments[0].size))
             }
