@@ -41,7 +41,11 @@ struct LabelPages {
             return series.prefix(max(1, fitting.count))
         }
 
-        /// - Parameter size: The total size in bytes of the labels to take; used only if `end` is nil.
+        /// Removes and returns series from the front of `series`; nil if there are none to take.
+        ///
+        /// - Parameters:
+        ///   - end: The series whose labels do not sort after `end` are taken.
+        ///   - size: The total size in bytes of the labels to take; used only if `end` is nil.
         mutating func take(through end: Labels?, size: Int) -> StoredSelection? {
             var range = series.indices
             if let end {

@@ -44,8 +44,9 @@ struct ScrapeInterval {
         }.value
     }
 
-    /// The median of the gaps between samples, rounded to whole seconds if it is at least one second, to remove scrape
-    /// jitter.
+    /// The median of the gaps between samples.
+    ///
+    /// A median of one second or more is rounded to whole seconds, which removes scrape jitter.
     private static func rounded(_ gaps: [Int64]) -> Int64? {
         guard !gaps.isEmpty else { return nil }
         let median = gaps.sorted()[gaps.count / 2]

@@ -174,7 +174,8 @@ package struct SeriesReader: Sendable {
                     try loaded.read(entry.index, into: &samples)
                     samples.keep(read.range)
                     guard !samples.isEmpty else { continue }
-                    // The receiver encodes the whole series, so that the samples are in memory twice.
+                    // Charge twice the size of the samples, because `take` encodes the whole series and the encoded
+                    // copy is in memory too.
                     let lists = samples.histograms.values.reduce(0) { $0 + $1.listSize }
                     let size = 2 * (16 * samples.timestamps.count + lists)
                     try memory.charge(size)

@@ -13,7 +13,7 @@ struct TrafficRead: TrafficStorage {
 
     /// The current time; for a rule, the rule's query time if that is earlier.
     ///
-    /// A rule's query time may be in the past, because its `query_offset` allows for senders that are late.
+    /// A rule with a `query_offset` queries a time in the past, which gives late samples time to arrive.
     var now: Int64 { read.subject.isForRule ? min(read.now, read.subject.end) : read.now }
 
     var isWholeTenant: Bool { read.tenants.tenants.count == 1 && read.tenants.visible.isEmpty }

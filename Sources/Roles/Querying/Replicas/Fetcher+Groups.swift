@@ -5,8 +5,8 @@ internal import PromQL
 extension Fetcher {
     /// Counts the matching series, grouped by `labels`; nil if they cannot be counted without reading their samples.
     ///
-    /// - Parameter fewest: The minimum number of candidate series in blocks; if blocks exist but have fewer, the result
-    ///   is nil.
+    /// - Parameter fewest: The result is nil if fewer than this many series in blocks may match the request. This
+    ///   minimum does not apply if there are no blocks to read.
     func groupCounts(
         _ request: SelectRequest,
         by labels: [String],

@@ -10,8 +10,9 @@ enum ReplicaCounts {
     }
 
     /// - Parameter answers: The response of each ingester; a series occurs at most once in a response.
-    /// - Returns: The groups, sorted as in an aggregation by the smallest fingerprint among their series. The result is
-    ///   nil if a series has both a value and a staleness marker at its newest timestamp.
+    /// - Returns: The groups, sorted by the smallest series fingerprint in each group. An aggregation returns its
+    ///   groups in the same order. The result is nil if a series has both a value and a staleness marker at its newest
+    ///   timestamp.
     static func groups(of answers: [[NewestSamples]]) -> [GroupCount]? {
         var groups: [(first: Fingerprint?, counted: GroupCount)] = []
         var numbers: [Labels: Int] = [:]

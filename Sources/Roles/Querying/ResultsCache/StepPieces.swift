@@ -39,7 +39,8 @@ struct StepPieces: Sendable, Equatable {
         // steps to the local day, and time zones differ by such multiples.
         guard start % step % (15 * minute) == 0 else { return nil }
         let durations = [5, 15, 30, 60, 120, 240, 480, 720].map { $0 * minute }
-        // The subtraction overflows only for times that the initializer rejects.
+        // `end &- start` can wrap around for extreme times. That is harmless, because the initializer below returns nil
+        // for such times, whichever duration is chosen here.
         let duration = durations.first { duration in
             step <= duration / 2 && end &- start <= mostShort * duration
         }

@@ -41,7 +41,9 @@ extension Fetcher {
         return (ofRules, ofBlocks)
     }
 
-    /// The cutoffs that series and label queries apply to blocks, including the cutoff of the longest retention period.
+    /// The retention cutoffs that series and label queries apply to blocks.
+    ///
+    /// Unlike ``cutoffs(_:)``, the result includes the earliest cutoff, which belongs to the longest retention period.
     func listCutoffs(_ request: SelectRequest) -> RetentionCutoffs? {
         let cutoffs = retention.policy(request.tenant)?.cutoffs(at: retention.now()).narrowed(
             to: request.matchers

@@ -242,7 +242,9 @@ final class TenantRead: Sendable {
 
     func willRead(_ samples: Int) { sampleCount.add(samples, ordering: .relaxed) }
 
-    /// Whether some ingester did not answer, so that the result may lack unacknowledged samples.
+    /// Whether some ingester did not answer.
+    ///
+    /// The result may then lack samples whose write has not reached a quorum, so the result is not cached.
     var lacksIngester: Bool { isIncomplete.load(ordering: .relaxed) }
 
     func noteMissingIngester() { isIncomplete.store(true, ordering: .relaxed) }
