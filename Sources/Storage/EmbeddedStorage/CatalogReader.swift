@@ -40,7 +40,9 @@ final class CatalogReader: Sendable {
         return rows.withLock { $0.find(tenant, range, version: version) }
     }
 
-    /// Reads and caches the rows of a wider range, and returns those that overlap `range`.
+    /// Reads from the file the tenant's catalog rows that overlap `range`.
+    ///
+    /// To serve later queries from memory, it reads and caches the rows of a wider time range than `range`.
     ///
     /// - Parameter read: Reads the rows that overlap a range, in the order of the catalog.
     func read(
@@ -57,7 +59,7 @@ final class CatalogReader: Sendable {
         }
     }
 
-    /// Returns each tenant's unprocessed deletions and its newest processed deletion, sorted by number.
+    /// Returns each tenant's unprocessed deletions and its newest processed deletion, oldest request first.
     ///
     /// - Parameter read: Reads these deletions for all tenants from the file.
     func latestDeletions(

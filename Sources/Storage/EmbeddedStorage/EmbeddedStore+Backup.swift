@@ -39,7 +39,8 @@ extension EmbeddedStore {
 
     /// Reads the IDs of the access tokens in a file without changing the file; blocks the calling thread.
     ///
-    /// - Returns: nil if the file does not belong to `cluster`, or if its tokens are not newer than `version`.
+    /// - Returns: nil if the file does not belong to `cluster`, or if the version of its token list is at most
+    ///   `version`. Each change to the tokens increments that version.
     package static func accessTokenIDs(
         in path: String,
         of cluster: String,

@@ -5,7 +5,9 @@ extension EmbeddedStore {
     /// The number of bytes by which ``maintain()`` shrinks the file in one transaction.
     private static let stepSize = 8 << 20
 
-    /// Corrects times that are in the future, removes old leases, and shrinks the file.
+    /// Corrects timestamps, removes old leases, and shrinks the file.
+    ///
+    /// The times of heartbeats, HA elections and leases need correcting if the clock has been set back.
     ///
     /// The file shrinks while its unused space exceeds both 10 % of the file and `stepSize` bytes. A file that was
     /// created before migration 3 cannot shrink, but its unused pages are reused for new data.

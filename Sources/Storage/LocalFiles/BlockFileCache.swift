@@ -28,7 +28,9 @@ package final class BlockFileCache: BlockBytesCache {
         var waitingSize = 0
         /// Writing is stopped until this time.
         var notBefore: ContinuousClock.Instant?
-        /// Whether a write to the last file failed, so that its bytes may differ from the index.
+        /// Whether the last file may end with an incomplete record, so that the next record must go to a new file.
+        ///
+        /// It is set after a failed write, and after the files of an earlier process have been loaded.
         var isLastFileTorn = false
     }
 

@@ -1,4 +1,4 @@
-/// A purpose for which a process holds memory for a tenant; each use has a limit of its own in the ``MemoryLedger``.
+/// A purpose for which a process holds memory for a tenant; each use can have its own limit in the ``MemoryLedger``.
 package enum MemoryUse: Int, CaseIterable, Sendable {
     /// The heads of an ingester, with exemplars and metadata.
     case samples
@@ -8,7 +8,7 @@ package enum MemoryUse: Int, CaseIterable, Sendable {
     case writes
     /// Blocks that a flush or merge is writing, and checkpoints that are being written.
     ///
-    /// The configuration limits the size of these blocks.
+    /// This use has no limit of its own in the ledger. Instead, the configuration limits the size of the blocks.
     case blocks
     /// The bodies of all other requests.
     case requests

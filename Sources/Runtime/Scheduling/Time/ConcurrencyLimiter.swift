@@ -5,8 +5,8 @@ internal import Synchronization
 
 /// Limits how many queries run at the same time.
 ///
-/// Each tenant has its own queue. The next query comes from the tenant that has recently used the least compute time. A
-/// tenant without a running query waits for other tenants' queries only if four times the soft limit are running.
+/// Each tenant has its own queue. The next query comes from the tenant that has recently used the least compute time.
+/// The limit is soft: a tenant with no running query may still start one, until the total reaches four times the limit.
 package final class ConcurrencyLimiter: Sendable {
     private struct Waiting {
         let id: Int

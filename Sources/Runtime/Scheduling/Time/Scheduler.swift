@@ -16,9 +16,9 @@ package final class Scheduler: Sendable {
         let query: ScheduledQuery
         /// Whether the waiter is a thread that yielded in the middle of its work.
         let isParked: Bool
-        /// Identifies the request for ``abandon(_:)``; nil if the request cannot be abandoned.
+        /// The key with which ``abandon(_:)`` finds this waiter; nil if the wait cannot be abandoned.
         let ticket: ObjectIdentifier?
-        /// Called with true when the query gets a core, or with false if the request was abandoned.
+        /// Called with true when the query gets a core, or with false if the wait was abandoned.
         let wake: @Sendable (Bool) -> Void
     }
 

@@ -21,11 +21,10 @@ package final class TenantThreads: Sendable {
     private let freeCount: Atomic<Int>
     private let use: TenantUse
     private let queue: Mutex<TenantQueue<Part>>
-    /// Maps each thread that is running an executor job to the job's tenant, until a follow-up job is reserved for that
-    /// thread.
+    /// The tenant of the executor job that each thread is running.
     ///
-    /// A follow-up job is reserved, and the entry removed, when the running job enqueues another job of the same
-    /// tenant.
+    /// When a running job enqueues another job of the same tenant, the new job is left for the same thread to pick up.
+    /// The thread's entry is then removed, so that this happens at most once for each running job.
     private let withoutSuccessor = Mutex<[pthread_t: TenantID]>([:])
     private let active = Mutex(ActiveTenants())
 

@@ -8,13 +8,14 @@ internal import Synchronization
 /// among the active tenants, so it gains no credit from being idle. A tenant is also not penalised for compute time
 /// that it used while no other tenant had work.
 ///
-/// No tenant is more than ``greatestLead`` ahead of another. The bound raises the tenants that are behind. If it
-/// capped the tenants that are ahead instead, all heavy tenants would be equal, whatever their use and their weights.
+/// The times of two tenants never differ by more than ``greatestLead``. To keep this bound, the lower times are raised.
+/// If the higher times were capped instead, all busy tenants would reach the cap and so have the same priority,
+/// whatever their usage and their weights.
 package final class TenantUse: Sendable {
     private struct State {
         /// Each tenant's compute time in nanoseconds, divided by its weight; read it with `time(of:)`.
         var recorded: [TenantID: Int64] = [:]
-        /// The time that every tenant counts as having at least; it trails the highest time by `greatestLead`.
+        /// The lower bound on every tenant's time: the highest time minus `greatestLead`, but at least 0.
         var minimum: Int64 = 0
         /// The tenants whose work runs or waits.
         var active: [TenantID: Active] = [:]

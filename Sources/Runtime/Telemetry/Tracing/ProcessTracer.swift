@@ -178,7 +178,9 @@ package final class ProcessTracer: Tracer {
     }
 }
 
-/// A context value that allows a new trace to begin, with its cause and tenant.
+/// A context value that allows a span to be recorded although it has no parent span in this process.
+///
+/// It says why the work is traced, and for which tenant.
 struct TraceStart: Sendable, ServiceContextKey {
     typealias Value = Self
 
