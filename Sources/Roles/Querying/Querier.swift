@@ -187,9 +187,9 @@ public final class Querier: Sendable {
         _ read: TenantRead
     ) async throws -> PlanTree {
         var tree = try Self.tree(of: plan)
-        // Do not limit the size of the labels that are read if the access token hides some series. With a limit, the
-        // estimate would skip the labels of a block that exceeds it, and would count all series of the matching
-        // metrics. That count would include the hidden series.
+        // If the access token hides some series, read label pages without a size limit. With a limit, the estimate
+        // would skip a block's label pages if they are too large, and would count all series of the matching metrics
+        // instead. That count would include the hidden series.
         let limit =
             read.tenants.visible.isEmpty ? admission.settings.maximumEstimateLabelSize : .max
         for selector in plan.selectors {

@@ -77,8 +77,9 @@ extension Ingester {
             let change = latestChange.add(1, ordering: .relaxed).newValue
             for time in removed.sorted() { _ = state.changes.note(time, number: change) }
             progress.ticket = journal.append(LogRecordEncoder.withdrawal(withdrawn, tenant: tenant))
-            // During a replay, do not report any sample as withdrawn. If memory is short, the replay may flush these
-            // samples before it reads the record of their withdrawal.
+            // A temporary head holds the writes that arrive during a replay. Do not report its samples as withdrawn,
+            // because they may still end up in a block: if memory is short, the replay may flush them before it reads
+            // the record of their withdrawal.
             return head.isTemporary ? [] : removed
         }
     }

@@ -12,7 +12,7 @@ struct NewSamples {
     private var runs: [Range<Int>] = []
     /// The number of each sample's series.
     private var series: [UInt32] = []
-    /// New series, and the rows that have their keys.
+    /// The newly created series, each with the row of the batch that contains its series key.
     private var created: [(series: SeriesReference, row: Int)] = []
 
     init(of batch: WriteBatch) {

@@ -34,8 +34,9 @@ final class StoredSelection: Sendable {
         let directory = block.directory
         if var use, directory.hasSummaries,
             use.needs.isEmpty || !selection.tables.hasLabels(in: .temporality),
-            // `irate` and `idelta` need the last two samples of each window (`.pairs`). A summary has both only if its
-            // series has frequent samples, so use summaries only if at least one series has that many.
+            // `irate` and `idelta` need the last two samples of each window (`.pairs`). A summary includes both samples
+            // only if its series has frequent samples. So for these functions, use summaries only if some series has at
+            // least `fewestForPairs` floats.
             !use.needs.contains(.pairs)
                 || selection.series.contains(where: { $0.floatCount >= Self.fewestForPairs })
         {
@@ -191,10 +192,11 @@ final class StoredSelection: Sendable {
         return true
     }
 
-    /// The number of floats above which a series is trimmed to the requested range, and is not summarized.
+    /// The number of floats in one block above which a series is too large to be summarized.
     ///
-    /// Such a large series may be spread over many blocks. Without trimming, even a read of a short range could exceed
-    /// its memory limit.
+    /// If such a series has only plain floats, it is also trimmed to the requested range after it is decoded. The
+    /// series may be this large in many blocks, so without trimming even a read of a short range could exceed its
+    /// memory limit.
     private static let manyFloats = 1 << 16
 
     /// Appends the samples of a series.

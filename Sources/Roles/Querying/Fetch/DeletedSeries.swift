@@ -34,7 +34,8 @@ extension Fetcher {
 
     /// Returns those of the ingesters' series that have visible samples.
     ///
-    /// Call this method before the blocks are read.
+    /// Call this method before the blocks are read, because it may ask the ingesters again. A sample that is flushed in
+    /// the meantime is then still found in the blocks.
     ///
     /// - Parameter all: All series that the ingesters have returned for `request`, sorted.
     func undeleted(

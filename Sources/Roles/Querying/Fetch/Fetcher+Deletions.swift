@@ -9,9 +9,9 @@ extension Fetcher {
 
     /// The deletions that may affect the request, sorted by sequence number.
     ///
-    /// Call this method before reading the ingesters and blocks. If one of the returned deletions is processed in
-    /// between, its samples stay invisible: either they are already gone from the blocks, or the query still hides
-    /// them.
+    /// Call this method before reading the ingesters and blocks. A returned deletion may then be processed before the
+    /// blocks are read, but its samples stay invisible: either they are already gone from the blocks, or the query
+    /// still hides them.
     func deletions(_ request: SelectRequest) async throws -> [SeriesDeletion] {
         guard let deletions else { return knownDeletions }
         return try await QueryError.translating {

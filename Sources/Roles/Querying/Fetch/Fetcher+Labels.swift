@@ -130,9 +130,10 @@ extension Fetcher {
             let known = SortedUnion.strings(found)
             return SortedUnion.strings([known, texts]).count > known.count
         }
-        // Read a block's timestamps only if the block could add to the answer. Before the exact range, try the range
-        // with its ends rounded inwards and then outwards. The results for these rounded ranges can be cached, because
-        // the rounded ranges stay the same while the range of a repeated query moves a little.
+        // Read a block's timestamps only if the block could add to the answer. First try two rounded ranges, whose
+        // results can be cached because these ranges stay the same while the range of a repeated query moves a little.
+        // The labels in the slightly narrower range `inner` certainly belong to the answer. The exact range is needed
+        // only if the slightly wider range `outer` has labels that were not found yet.
         for (block, atMost) in cut where addsTo(found, atMost) {
             if !rules.concern(.block(seen: block.record.deletionsSeen), within: block.record.range)
             {
