@@ -81,10 +81,10 @@ final class TenantHead: Sendable {
                 && exemplars.oldestSegmentNeeded == nil && metadata.count == 0
         }
 
-        /// Forgets the progress of flushes that is ahead of the clock, as it is after a clock was corrected.
+        /// Resets the recorded times of cuts and flushes if they lie in the future, because the clock was set back.
         ///
-        /// Otherwise no window would be due, and new samples would count as stored, until the clock has caught up. The
-        /// next complete flush determines the progress again.
+        /// Without the reset, two things would go wrong until the clock has caught up: no window would be due, and new
+        /// samples would count as already stored. The next complete flush records the times again.
         mutating func forgetProgress(aheadOf now: Int64) {
             let latest = now + TenantHead.clockTolerance
             schedule.forgetCut(after: latest)

@@ -1,4 +1,4 @@
-/// Records which windows of a cut earlier turns of a flush have stored.
+/// Records which windows of a cut are already stored, so that a paused flush can resume with the remaining ones.
 ///
 /// Windows are stored from the newest to the oldest, so two timestamps are enough: one for this ingester's share, and
 /// one for all series.

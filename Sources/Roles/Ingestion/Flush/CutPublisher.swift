@@ -69,8 +69,10 @@ final class CutPublisher: Sendable {
         let windows = due.suffix(Self.windowsPerTurn)
         try await traced(.job("flush", of: tenant.tenant.name, isRare: true)) { span in
             let before = report
-            // An ingester that has missed deletions answers no tenant's queries until it has flushed all tenants. A
-            // pause of this flush would therefore keep the ingester out of service, just as a crash would.
+            // The crash guard suspends a flush that has crashed the process repeatedly. Ignore the suspension while
+            // `deletionsSeen` is set, which means that this ingester has missed deletions. The ingester then answers no
+            // queries until it has flushed all tenants, so a suspension would keep it out of service just as a crash
+            // would.
             try await settings.crashGuard.run(
                 "flush of tenant \(tenant.tenant)",
                 evenIfSuspended: deletionsSeen.withLock { $0 != nil }

@@ -166,8 +166,8 @@ struct FlushJournal {
         if let last = covered.last {
             notes.receipts.append(FlushNotes.Receipt(through: last.number, mark: mark))
         }
-        // Measure age by the mark's progress instead of the local clock, so that nothing expires while the database is
-        // unavailable.
+        // The mark's progress is roughly the database's time. Use it instead of the local clock to measure age, so that
+        // nothing expires while the database is unavailable.
         return expire(before: mark.progress - settings.duration, now: mark.progress)
     }
 
@@ -196,7 +196,9 @@ struct FlushJournal {
         addTrace(of: forgotten.map(\.loss), requestedBy: newest, mark)
     }
 
-    /// Leaves a trace of the deletion requests of any tenant that were made until `time` and never read.
+    /// Adds a trace for deletion requests that were made up to `time` but that this ingester may not have read.
+    ///
+    /// The tenants of these requests are unknown, so the trace applies to all tenants.
     mutating func noteUnreadDeletions(requestedBy time: Int64, at mark: StoreMark) {
         addTrace(of: [DataLoss(ofUnknownBlocksBefore: time)], requestedBy: time, mark)
     }
@@ -254,7 +256,10 @@ struct FlushJournal {
         return expired.map(\.number)
     }
 
-    /// Sorts requests by the share of the limits that each one uses together with its tenant's newer requests.
+    /// Sorts deletion requests so that the ones to forget first come last.
+    ///
+    /// For each request, it adds up the count and selector size of that request and all newer requests of the same
+    /// tenant. The sort key is the larger of the two totals, each taken as a fraction of its limit.
     private static func rankedByShare(_ deletions: [SeriesDeletion]) -> [SeriesDeletion] {
         var used: [TenantID: (count: Int, size: Int)] = [:]
         let newestFirst = deletions.sorted { $0.requestedAt > $1.requestedAt }
@@ -268,9 +273,11 @@ struct FlushJournal {
         return ranked.sorted { $0.share < $1.share }.map(\.deletion)
     }
 
-    /// Adds a trace of deletion requests, with the earliest mark at which all of them are surely committed.
+    /// Adds a trace for deletion requests that were made up to `time`.
     ///
-    /// If that mark lies ahead, the trace gets `mark`. The next checks read these requests again and add later traces.
+    /// All these requests are committed by `time` plus ``longestDeletionCommit``, so that sum becomes the progress of
+    /// the trace's mark. If the database has not got that far yet, the trace gets the current `mark` instead. In that
+    /// case the next checks read the requests again, and add traces with later marks.
     private mutating func addTrace(
         of losses: [DataLoss],
         requestedBy time: Int64,

@@ -184,9 +184,10 @@ public final class FlushKeeper: BlockStore {
         try await ring?.listForgottenIngesters(in: term)
         if let known, known.term != term { try await review(since: known) }
         let doubtful = state.withLock { $0.journal.doubtful(in: term) }
-        // The progress is about the time of the last check, unless the database's clock has been set back.
+        // Find the time of the last check. The progress of the last known mark is close to that time, but is too high
+        // if the database's clock has been set back. So use the time that this process has recorded, if it is earlier.
         let checkedAt = state.withLock { min($0.checkedAt, (known ?? status.mark).progress) }
-        // Successive reads overlap, because a request may be committed late.
+        // Start the read before the last check, because a deletion may be committed some time after it was requested.
         let deletions = try await history.deletions(
             requestedSince: min(checkedAt, status.now) - FlushJournal.longestDeletionCommit,
             limit: FlushJournal.maximumDeletions

@@ -128,9 +128,9 @@ struct Flusher: Sendable {
                     isUrgent: isUrgent,
                     report: &report
                 )
-                // This tenant's cut had to wait, because distributors could still withdraw samples. The cuts of the
-                // remaining tenants probably have to wait too. The store has just proved to work, so cut all of them at
-                // once and let their waits overlap.
+                // If `heldUntil` is set, this tenant's cut had to wait until distributors could no longer withdraw
+                // samples. The remaining tenants probably have to wait too, so cut them all now and let their waits
+                // overlap. Their cuts can probably be stored, because this tenant's turn has just succeeded.
                 if begun[index].heldUntil.take() != nil {
                     for other in tenants[begun.count...] {
                         begun.append(await begin(other, before: end))
@@ -222,9 +222,9 @@ struct Flusher: Sendable {
             // Stop here if a cut is still pending. Such a cut waits for other replicas to store their share of its
             // series.
             guard state.pendingCuts.isEmpty else { return }
-            // All samples before the last cut are stored now, including those of earlier attempts. An exemplar can be
-            // stored only in a block with samples of about the same time. No further block is expected for older
-            // exemplars, so expire the ones that are still pending.
+            // All samples before `cutBefore` are stored now, including those that earlier flushes had cut. An exemplar
+            // can be stored only in a block with samples of about the same time. So no further block is expected for
+            // exemplars that are well before `cutBefore`, and they can stop waiting for one.
             let over = min(now, state.schedule.cutBefore)
             state.exemplars.expirePending(
                 before: BlockExemplars.times(around: over...over).lowerBound

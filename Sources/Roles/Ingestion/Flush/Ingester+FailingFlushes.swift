@@ -17,7 +17,8 @@ extension Ingester {
 
     /// The tenants whose flushes have been failing the longest, for the ingester's row in the ring.
     ///
-    /// It is nil if no flush fails, or if the age of the other tenants' unflushed samples is not known.
+    /// The value also includes the ``unstoredAge`` of all tenants that it does not list. It is nil if that age is not
+    /// known, or if no flush is failing.
     package var stalledFlushes: StalledFlushes? {
         let tenants = failingTenants.prefix(StalledFlushes.maximumTenants).map(\.tenant)
         guard !tenants.isEmpty, let age = unstoredAge(exceptOf: Set(tenants)) else { return nil }

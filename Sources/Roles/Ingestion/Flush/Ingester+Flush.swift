@@ -24,8 +24,8 @@ extension Ingester {
 
     /// Flushes the tenants that may have unflushed samples which arrived at least `age` milliseconds ago.
     ///
-    /// The call may be repeated while a tenant's flushes fail. If a tenant has pending cuts, the call makes a new cut
-    /// only if samples that are at least `age` old may not belong to a cut yet. Otherwise it retries the pending cuts.
+    /// A failed flush leaves a pending cut, which the next call tries to store again. That call adds a new cut only if
+    /// the pending cuts may not cover all samples that are at least `age` old.
     package func flush(olderThan age: Int64) async -> FlushReport {
         guard life.takesReads else { return FlushReport() }
         let now = now()

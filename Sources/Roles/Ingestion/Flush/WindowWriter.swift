@@ -119,7 +119,7 @@ struct WindowWriter {
         return waiting.filter { range.contains($0.timestamp) }
     }
 
-    /// The block of the series that were added since the last one; nil if there are none.
+    /// Builds a block from the series that were added since the previous block; nil if no series were added.
     private mutating func finishBlock() throws -> NewBlock? {
         guard builder.seriesCount > 0 else { return nil }
         var full = builder

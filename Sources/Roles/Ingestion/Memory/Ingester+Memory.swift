@@ -81,7 +81,7 @@ extension Ingester {
         return total
     }
 
-    /// Frees the records that idle series have left behind, in the heads that have many of them.
+    /// Compacts the series table of each head in which removed series have left many unused records.
     private func freeUnusedRecords() async {
         for tenant in heads.all where tenant.state.withReadLock({ $0.head.canCompactSeries }) {
             // A removal that selects no series only renumbers the series and frees the unused records.
@@ -96,8 +96,7 @@ extension Ingester {
         return marks.largest(of: sizes).map { all[$0] }
     }
 
-    /// The divisors of the block duration that give the time span of samples that each successive early flush keeps in
-    /// memory.
+    /// How much recent data each successive early flush keeps in memory, as a divisor of the block duration.
     ///
     /// The first flush keeps half a window, and the second an eighth. The last value, 0, means that the flush keeps
     /// nothing, not even samples with timestamps in the future.
