@@ -239,7 +239,8 @@ struct FetchStage: Sendable {
         _ options: TenantSelection.Options,
         _ memory: MemoryAccount
     ) async throws -> [GroupCount]? {
-        // Ingesters group by at most two labels. If the query needs both, a second request looks for senders.
+        // Group by `__sender__` too, to find out whether any series has that label. Ingesters group by at most two
+        // labels, so if the query already needs two, ask for the values of `__sender__` in a second request.
         let hasRoom = labels.count < 2
         guard
             let groups = try await selection.groupCounts(
@@ -253,7 +254,8 @@ struct FetchStage: Sendable {
         do {
             return try await selection.labelValues(Labels.sender).isEmpty ? groups : nil
         } catch QueryError.unavailable, QueryError.storeAway, is StoreError {
-            // Only a read of samples can answer without the store or return a partial result.
+            // Return nil, so that the caller reads the samples instead. Unlike this request, a read of samples can work
+            // while the store is unavailable, or return a partial result.
             return nil
         }
     }

@@ -29,9 +29,9 @@ package struct Alert: Sendable, Equatable, Codable {
     var receipts: [WebhookReceipt]?
     /// Whether the alert gets a label with the name of its tenant.
     ///
-    /// This is true if, when the alert began to fire, several tenants had rules or had stored rules earlier. The value
-    /// stays fixed until the alert ends. It is ignored if ``RulingSettings/tenantLabel`` is set, because every alert
-    /// then gets that label.
+    /// The value is set when the alert begins to fire, and stays fixed until the alert ends. It is true if more than
+    /// one tenant has rules at that time; a tenant that had stored rules earlier counts too. The value is ignored if
+    /// ``RulingSettings/tenantLabel`` is set, because every alert then gets that label.
     var hasTenantLabel: Bool?
 
     /// The annotation that says why an alert keeps firing although it is not in its rule's result.

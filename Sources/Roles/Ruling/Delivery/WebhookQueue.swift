@@ -25,7 +25,8 @@ struct WebhookQueue: ReceiverQueue {
         var isWaiting = false
         /// When this queue last delivered the alert, in milliseconds since the Unix epoch.
         ///
-        /// The receipt cannot tell this after the clock was set back, because the stored receipt then counts as newer.
+        /// This time is needed after the clock was set back. A receipt from before the clock change has a later time,
+        /// so it replaces the receipt of a more recent delivery.
         var deliveredAt: Int64?
 
         var hasNews: Bool {
@@ -34,7 +35,10 @@ struct WebhookQueue: ReceiverQueue {
 
         func fires(at now: Int64) -> Bool { !alert.isResolved && alert.endsAt > now }
 
-        /// When the webhook last accepted the alert; nil if only times from before the clock was set back are known.
+        /// Returns when the webhook last accepted the alert, according to the receipt or else to ``deliveredAt``.
+        ///
+        /// A time that is too far in the future is ignored, because it was recorded before the clock was set back. The
+        /// result is nil if no usable time is left.
         func takenAt(knownAt now: Int64) -> Int64? {
             let latest = now + GroupQueue.clockTolerance
             guard receipt.takenAt > latest else { return receipt.takenAt }

@@ -18,17 +18,18 @@ extension RuleEvaluation {
     static let silence: Int64 = 30_000
     /// The maximum time for which rules wait for a sender that is down, in milliseconds.
     static let maximumSilence: Int64 = 3_600_000
-    /// The maximum time for which alerts wait for a recording that an outage has stopped, in milliseconds.
+    /// How long alerts wait at most for a recording rule that an outage has stopped, in milliseconds.
     ///
-    /// It is longer than ``maximumSilence``, so that an outage of the store that lasts for hours resolves no alert.
+    /// It is longer than ``maximumSilence``, so that alerts are not resolved even if the store is down for hours.
     static let maximumRecordingGap: Int64 = 24 * 3_600_000
 
     /// The value that ``RuleState/gapSearchStart`` gets if this evaluation finds no missing samples.
     ///
-    /// Normally this is the query time of this evaluation. During an outage the value does not advance, because a
-    /// recording rule may have stopped without affecting this rule's result yet. Even then, the value is never more
-    /// than ``maximumSilence`` in the past, because a tenant that rarely sends samples always appears to be in an
-    /// outage.
+    /// Normally this is the query time of this evaluation. During an outage the previous value is kept, because a
+    /// recording rule may have stopped without affecting this rule's result yet.
+    ///
+    /// A tenant that rarely sends samples always appears to be in an outage, so its value would never advance. To
+    /// prevent that, the value is never more than ``maximumSilence`` before the query time.
     var nextGapSearchStart: Int64 {
         guard options.mayLackRecording != nil else { return sampleTime }
         return max(gapSearchStart, sampleTime - Self.maximumSilence)
@@ -89,8 +90,9 @@ extension RuleEvaluation {
     private func missingOfSender() async throws -> MissingSamples? {
         guard let newest = options.newestSent,
             (1..<Self.maximumSilence).contains(sampleTime - newest),
-            // Count the time by which the group is behind its schedule as silence too. Otherwise, during a catch-up, a
-            // selector with a short range would already be empty before the sender counts as down.
+            // During a catch-up, `sampleTime` is in the past, so add the group's delay to get how long the sender has
+            // really been silent. Otherwise a selector with a short range would be empty before the sender counts as
+            // down.
             sampleTime + options.delay - newest >= Self.silence,
             try await hadSeries(at: newest)
         else { return nil }

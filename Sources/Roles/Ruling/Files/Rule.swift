@@ -57,7 +57,8 @@ package struct Rule: Sendable {
         self.kind = kind
         self.name = name
         self.expression = expression
-        // Only the names are kept, because the compiled regular expressions of all rules together may be very large.
+        // Keep the metric names but not the selectors themselves. Selectors hold compiled regular expressions, which
+        // may take a lot of memory across all rules.
         let selectors = Self.selectors(of: parsed ?? Self.parse(expression))
         hasSelectors = !selectors.isEmpty
         excessMessage = selectors.lazy.compactMap(\.excessMessage).first

@@ -31,7 +31,7 @@ struct RuleFileReader {
     var objectivesSize = 0
     /// Called with the size in bytes of each objective before the next one is built; returns false to stop building.
     var charge: (Int) -> Bool = { _ in true }
-    /// Returns true once the reader must compile no more regular expressions, and so has to refuse the file.
+    /// Returns true to make the reader stop compiling regular expressions and refuse the file.
     var hasToStop: @Sendable () -> Bool = { false }
     private var inheritedSize = 0
 
@@ -54,10 +54,10 @@ struct RuleFileReader {
                 ? [RuleProblem(reason: "and \(count - first.count) more \(noun)")] : [])
     }
 
-    /// Whether the reader has to skip an objective; if so, a problem is reported, so that the file is refused.
+    /// Returns whether ``hasToStop`` tells the reader to stop, and if so reports a problem that refuses the file.
     ///
-    /// The size of a text does not bound the time for reading it, because a regular expression of a few characters can
-    /// take many milliseconds to compile.
+    /// This check lets the caller limit the time spent on objectives. A limit on the file size is not enough, because a
+    /// regular expression of a few characters can take many milliseconds to compile.
     mutating func stops(at node: YAMLNode) -> Bool {
         guard hasToStop() else { return false }
         report("reading was stopped", at: node)

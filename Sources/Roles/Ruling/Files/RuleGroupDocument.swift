@@ -134,7 +134,7 @@ package struct RuleGroupDocument: Sendable {
         return YAMLWriter.text(of: YAMLNode(.mapping(entries)))
     }
 
-    /// A stored group whose labels have moved to its rules.
+    /// Returns the YAML of a stored group, with the group's labels moved into each of its rules.
     package static func withoutGroupLabels(_ document: String) throws -> String {
         YAMLWriter.text(of: try node(of: document, hasGroupLabels: false))
     }

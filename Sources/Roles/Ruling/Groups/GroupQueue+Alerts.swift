@@ -28,8 +28,8 @@ extension GroupQueue {
 
     /// Resolves the alerts of removed rules whose last evaluation was more than four times `resendDelay` ago.
     ///
-    /// That is also the time after which Alertmanager lets an alert expire if it is not sent again, unless the group's
-    /// interval is longer than `resendDelay`.
+    /// Alertmanager lets an alert expire after the same period if the alert is not sent again. (It keeps the alert for
+    /// longer if the group's interval is longer than `resendDelay`.)
     mutating func takeEndsOfDeparted(
         at now: Int64,
         if isHeld: (HeldPartition) -> Bool

@@ -1,8 +1,9 @@
 internal import ClusterInterface
 internal import MetricsModel
 
-/// Gives the ruler copies of rule states to match with rules outside the queue's lock, and accepts the results; see
-/// ``RuleMatching``.
+/// Lets the ruler match a group's rule states with the group's current rules without holding the queue's lock.
+///
+/// The queue hands out a copy of the states as a ``RuleMatching``, and later accepts the result.
 extension GroupQueue {
     /// The groups that wait for ``finishMatching(_:)``.
     var groupsToMatch: [RuleGroupKey] { entries.compactMap { $1.isMatched ? nil : $0 } }
@@ -35,7 +36,10 @@ extension GroupQueue {
         entries.contains { $0.key.tenant == tenant && $0.value.awaitsAlerts }
     }
 
-    /// The groups of a tenant whose new alerting rules wait for the alerts that they had in other groups.
+    /// Returns a ``RuleMatching`` for each of the tenant's groups that wait for ``finishTakeOver(_:)``.
+    ///
+    /// These groups have new alerting rules. A new rule may have moved from another group, and then takes over the
+    /// alerts that it had there.
     func takeOvers(of tenant: TenantID) -> [RuleMatching] {
         entries.filter { $0.key.tenant == tenant && $0.value.awaitsAlerts }
             .map { RuleMatching($0.key, $0.value) }

@@ -66,7 +66,7 @@ package struct GroupQueue: Sendable {
     ///   - replacement: The new groups, compared with the current ``groups`` and ``versions``.
     ///   - loading: The tenants whose groups are still being parsed. If a stored state of such a tenant matches no
     ///     group yet, the state is kept in `ungrouped` for a later call.
-    /// - Returns: The groups that this call has resumed from a state in `ungrouped`, if that state is quarantined.
+    /// - Returns: The quarantined groups among those that this call has resumed from `ungrouped`.
     @discardableResult
     mutating func replaceGroups(
         with replacement: GroupReplacement,
@@ -90,7 +90,8 @@ package struct GroupQueue: Sendable {
                     entry.reschedule(schedule(key, group), at: now)
                     entry.awaitMatching(at: now)
                 } else if entry.isMatched {
-                    // A rule that this group gained earlier may have left its former group only now.
+                    // A rule can move between groups in two steps: an earlier change added it to this group, and this
+                    // change removes it from its old group. So look again for alerts that new rules can take over.
                     entry.awaitsAlerts = entry.hasNewAlertingRules
                 }
                 entries[key] = entry
@@ -287,7 +288,8 @@ package struct GroupQueue: Sendable {
 
     /// The tenant with the fewest running evaluations; ties go to the tenant with the earliest time in `last`.
     ///
-    /// - Parameter last: For each tenant, when the group at the front of its queue last had a turn.
+    /// - Parameter last: For each tenant, the time since which its next due group has been waiting; see
+    ///   ``ScheduledGroup/lastTurn(at:)``.
     private static func next(_ last: [TenantID: Int64], running: [TenantID: Int]) -> TenantID? {
         last.min { left, right in
             (running[left.key] ?? 0, left.value, left.key.name)
