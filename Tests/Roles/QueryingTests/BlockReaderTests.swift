@@ -90,7 +90,7 @@ import Testing
             #expect(found.first?.series.map(\.labels) == [series[number].labels])
             counts.append(store.reads.count - before)
         }
-        // The first query reads the directory and all label pages. The second query reads only the label page that
+        // The first query reads the directory and all label pages. Of these, the second query needs only the page that
         // contains its pod.
         #expect(counts[1] + 3 <= counts[0], "\(counts)")
     }

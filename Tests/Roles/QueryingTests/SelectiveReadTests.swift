@@ -29,8 +29,8 @@ import Testing
         let block = try Self.block()
         store.add(block, of: .anonymous, times: Self.blockCount, step: 86_400_000)
         let total = block.body.count * Self.blockCount
-        // Pages have the same size for a small tenant. So a tenant with fewer than 60,000 series may read as many bytes
-        // as a tenant with 60,000.
+        // The page size does not depend on the size of the tenant. So the test allows a tenant with fewer than 60,000
+        // series to read as many bytes as a tenant with 60,000.
         let scale = max(1, 60_000 / Double(Self.seriesCount))
 
         // Each query selects one pod, first of a small metric and then of the metric that has a tenth of all series.

@@ -268,8 +268,8 @@ import Testing
             // The tenant goes on sending other series.
             (points: "0x3", expression: "up == 0", sentUntil: 99, end: 8),
             (points: "0x3 stale", expression: "max_over_time(up[5m]) == 0", sentUntil: 99, end: 8),
-            // The tenant stops sending, but has sent a staleness marker first, or the alert's condition ends regardless
-            // of missing samples.
+            // The tenant stops sending. In the first case it has sent a staleness marker before that. In the second
+            // case the alert's condition does not depend on any samples.
             (points: "0x3 stale", expression: "max_over_time(up[5m]) == 0", sentUntil: 4, end: 8),
             (points: "0x3", expression: "vector(time()) < 300", sentUntil: 3, end: 5),
         ] as [(String, String, Int64, Int64)]
@@ -665,7 +665,7 @@ import Testing
     }
 }
 
-/// Tests how rules are reported whose selectors match no series.
+/// Tests what is reported for a rule whose selectors match no series.
 @Suite struct MissingSeriesTests {
     @Test func `a rule without any series for a day says so once`() async throws {
         let rules = """

@@ -59,7 +59,7 @@ import Testing
         let cache = PageCache(limit: 4 * page.size, shardCount: 1)
         for number in 0..<300 {
             cache.insert(page, for: Self.key(number))
-            // Only pages that should be evicted are looked up, because a miss does not count as a use.
+            // A hit would count as a use, so the test looks up only pages that should already have been evicted.
             for left in 0..<max(0, number - 3) where cache[Self.key(left)] != nil {
                 Issue.record("\(left) is there after \(number)")
             }

@@ -74,7 +74,7 @@ struct MadeUpDays {
 
     /// Returns the timestamps of one series, with a random start, end, interval and pauses.
     ///
-    /// The timestamps are either aligned to full hours or slightly shifted.
+    /// The interval divides an hour, so samples fall exactly on full hours, unless the series has an offset or jitter.
     private mutating func timestamps() -> [Int64] {
         let interval = pick(
             [15_000, 30_000, 60_000, 60_000, 90_000, 300_000, 1_800_000] as [Int64]
@@ -141,7 +141,7 @@ struct MadeUpDays {
 
     /// Returns two hours of late samples for each series, within the day `range`.
     ///
-    /// The late samples fall between the existing ones, and some have the same timestamp as an existing one.
+    /// The late samples fall between the existing ones, and some may have the same timestamp as an existing one.
     private mutating func late(_ series: ArraySlice<Series>, _ range: TimeRange) -> [Series] {
         series.map { one in
             let first = range.start + number(1..<20) * Self.hour
