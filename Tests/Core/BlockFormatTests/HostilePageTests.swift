@@ -156,7 +156,9 @@ import Testing
         return header + directory
     }
 
-    /// Runs a query over `body`; like a store, it returns only the part of each requested range that lies in the body.
+    /// Runs a query over `body`.
+    ///
+    /// As with a real store, the query gets only the part of each requested range that lies within `body`.
     private static func readWhatIsThere(_ directory: BlockDirectory, body: [UInt8]) throws {
         var query = BlockQuery(directory: directory, matchers: [], seed: TenantSeed(.anonymous))
         while !query.need.isEmpty {
