@@ -71,7 +71,7 @@ import Tracing
         }
     }
 
-    /// A trace message would make a server end the write stream if it has no tracing or is of an earlier version.
+    /// A server without tracing, or of an earlier version, would end the write stream on receiving a trace message.
     @Test func `a server that does not ask for traces gets none among its writes`() async throws {
         let (client, server) = try await Self.spans(serverIsTracing: false)
         #expect(client.map(\.error) == [nil, nil, nil] && server.isEmpty)

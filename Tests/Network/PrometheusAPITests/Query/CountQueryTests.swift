@@ -34,7 +34,7 @@ import Testing
                         return answer.body
                     }
                     // With the selector on both sides of `or`, the query reads all samples instead of letting the
-                    // ingester count.
+                    // ingester and the block readers count the series.
                     let expected = try await ask("\(selector) or \(selector)")
                     #expect(try await ask(selector) == expected, "\(clause) \(selector) at \(time)")
                 }

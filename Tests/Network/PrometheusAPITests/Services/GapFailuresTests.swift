@@ -185,7 +185,9 @@ import Testing
         #expect(try await node.report().text(of: "warnings").contains("may lie outside the range"))
     }
 
-    /// The caller is always scraped, misses four minutes of scrapes without a restart, or exits after its last request.
+    /// The cases are no missed scrapes, four minutes of missed scrapes without a restart, and an exit of the caller.
+    ///
+    /// The caller exits directly after its last request.
     @Test(arguments: [0...0, -2900...(-2660), -1500...1] as [ClosedRange<Double>])
     func `retries neither count nor have a warning if the caller reports all its requests`(
         unscraped: ClosedRange<Double>

@@ -186,8 +186,8 @@ import Traffic
             #expect(try await !node.record(alsoIn: onlyRecordings))
         }
         try await scenario.check(onlyRecordings, hours: 2, "recordings")
-        // The recordings have no `pod` label, so they cannot be filtered for a token that must not see some pod. Such a
-        // token gets no rows.
+        // The recordings have no `pod` label, so they cannot be filtered for a token that must not see some pod. This
+        // node has only recordings, so it returns no rows for that token.
         let restricted = try await onlyRecordings.report(visible: [
             try LabelMatcher(name: "pod", operation: .notEqual, value: "a")
         ])

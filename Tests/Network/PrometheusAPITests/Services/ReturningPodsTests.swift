@@ -75,8 +75,8 @@ import Testing
 
     /// Counts the failures in five ways that must agree.
     ///
-    /// The head and the flushed blocks are each counted as one range and as two adjacent hours. The last count is from
-    /// recordings.
+    /// The head and the flushed blocks are each counted as one range and as two adjacent hours. The one range over the
+    /// blocks is 100 hours long, so that their hourly summaries are used. The last count is from recordings.
     private func counts(of pods: [Pod], with extra: [Input.Series] = []) async throws -> [Double] {
         let (node, recorded) = (MeshNode(), MeshNode())
         try await node.write(series(of: pods) + extra)

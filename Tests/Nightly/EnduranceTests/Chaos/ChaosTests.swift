@@ -91,8 +91,8 @@ extension EnduranceTests.ChaosTests {
                 guard let text = refusal.failures["503"]?.text else { return true }
                 return text.contains("without it only samples from ")
             }
-            // A flush may fail at once, which would end the outage. So first make sure that some writes and queries
-            // run.
+            // The test can end the outage as soon as a flush has failed on each ingester, which may happen at once. So
+            // first make sure that some writes and queries run.
             try load.awaitWriters(report)
             var random = SeededGenerator(seed: ChaosSettings.seed)
             for _ in 0...10 { load.reader.ask(&ownReads, recent: Self.recentCount, using: &random) }
@@ -150,7 +150,7 @@ extension EnduranceTests.ChaosTests {
         try load.checkEverything(report, "all from blocks")
     }
 
-    /// Waits until the newest requests are all unflushed and the current window has at least five seconds left.
+    /// Waits until the newest writes' samples are all unflushed and the current window has over five seconds left.
     ///
     /// - Parameter flushedAt: When the last flush on request ended, in milliseconds since the Unix epoch.
     private static func awaitRecentInMemory(_ books: [SampleBook], flushedAt: Int64) throws {
