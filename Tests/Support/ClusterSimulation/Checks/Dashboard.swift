@@ -20,7 +20,7 @@ final class Dashboard: @unchecked Sendable {
     private static let offset: Int64 = 1000
     /// Values are whole numbers, so their sums are exact.
     private static let query = "sum_over_time(simulated[\(step)ms] offset \(offset)ms)"
-    /// The lengths of the query range in hours; the results cache splits each into pieces of a different length.
+    /// The lengths of the query range in hours; the results cache uses longer pieces for the longer range.
     private static let zooms: [Int64] = [1, 1, 1, 3]
 
     init(of client: Client, in cluster: SimulatedCluster) {

@@ -48,7 +48,7 @@ final class HAPair: @unchecked Sendable {
         }
     }
 
-    /// Stops the elected replica while no faults occur, and checks that the samples of the other replica follow on.
+    /// Stops the elected replica while no faults occur, and checks that the other replica takes over without a gap.
     ///
     /// The other replica is stopped too, before the samples are queried.
     func checkFailover() {

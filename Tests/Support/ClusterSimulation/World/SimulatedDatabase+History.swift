@@ -90,7 +90,9 @@ extension SimulatedDatabase {
         return true
     }
 
-    /// Adds the row of the current term, and marks as unchecked the ingesters on the ring when the previous term ended.
+    /// Adds the row of the current term.
+    ///
+    /// The ingesters that were on the ring at the end of the previous term are added to ``unchecked``.
     ///
     /// - Returns: false if the row exists.
     @discardableResult

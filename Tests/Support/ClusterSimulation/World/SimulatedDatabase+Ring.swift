@@ -62,7 +62,7 @@ extension SimulatedDatabase {
         return ordered.map { $0 - 1 } ?? deletions.map(\.number).max() ?? 0
     }
 
-    /// Since when the member has been eligible for tenant shards without a break; now if it is not eligible.
+    /// Returns when the member last became eligible for tenant shards, or the current time if it is not eligible.
     private func placedAt(_ instance: String) -> Int64 {
         guard let row = members[instance], !row.member.tokens.isEmpty,
             ![.leaving, .readOnly].contains(row.member.state)
