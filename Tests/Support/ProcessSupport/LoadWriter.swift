@@ -39,8 +39,8 @@ package struct LoadWriter: Sendable {
 
     /// Sends on one connection until the flag is set or a request fails.
     ///
-    /// - Returns: The response that ended the run, if its status was not 2xx. In all other cases nil, also if the
-    ///   connection failed.
+    /// - Returns: The first response whose status is not 2xx, which ends the run; nil if the run ends for another
+    ///   reason, such as a failed connection.
     package mutating func run(until stop: StopFlag, atMost limit: Int = .max) -> HTTPAnswer? {
         let port = ports[nextRequest % ports.count]
         guard let connection = try? HTTPConnection(port: port, timeout: 30) else { return nil }

@@ -10,7 +10,7 @@ internal import PromQL
 ///
 /// Values are multiples of 1/4 with few digits, so that sums are exact in any order. A reset at least halves a counter,
 /// and otherwise counters increase slowly. So it does not matter how extrapolation treats the point at which a counter
-/// would be zero. The exception is `requests_total` close to a reset, where it is nearly zero.
+/// would be zero. The exception is `requests_total` close to a reset, because that counter resets to nearly zero.
 package struct DataSetGenerator<Random: RandomNumberGenerator> {
     package var random: Random
 

@@ -62,7 +62,9 @@ package struct OTLPGenerator {
         items[Int.random(in: items.indices, using: &random)]
     }
 
-    /// Returns a function that builds a random metric from a list of points, and the points generated for that metric.
+    /// Generates a random metric and its points.
+    ///
+    /// - Returns: A function that builds the metric with the points passed to it, and the list of all generated points.
     private mutating func metric() -> (([Message]) -> Message, [Message]) {
         let (kind, number) = pick(Self.kinds)
         let head = [

@@ -133,7 +133,7 @@ package final class TestAuthority: Sendable {
 }
 
 extension TestAuthority.Issued {
-    /// Overwrites the key and certificate files of `other` with copies of this one's, each by an atomic rename.
+    /// Copies this certificate and its key over the files of `other`, replacing each file by an atomic rename.
     package func replace(_ other: Self) throws {
         for (source, target) in [(key, other.key), (certificate, other.certificate)] {
             let staged = target + ".new"
