@@ -36,8 +36,8 @@ import Testing
         #expect(!isZoned([0, 40_000, 0], at: 101_000))
         #expect(!isZoned([0, nil, 0], at: 101_001))
         #expect(isZoned([0, 40_000, 0], at: 101_001))
-        // Counting by zone stays on whatever the members report now, because no more samples are written with the
-        // previous ring.
+        // Once the history counts by zone, later reports of the members do not change that, because no more samples
+        // are written with the previous ring.
         #expect(isZoned([nil, 90_000, 0], at: 101_002))
         history.update(Self.members([0, 0]), hasZones: false, at: 102_000)
         #expect(!history.countsByZone)
