@@ -326,7 +326,8 @@ final class RestoredDatabaseTests {
 
     /// Flushes a block, and simulates a failover.
     ///
-    /// The database is replaced by a copy that is on another timeline, but has reached every `StoreMark`.
+    /// The database is replaced by a copy that is on another timeline. The copy has reached every `StoreMark` made so
+    /// far, so the marks do not show whether the block was lost.
     private func failOver(losingBlock: Bool) async throws {
         let keeper = try keeper()
         _ = try await keeper.check()

@@ -62,7 +62,7 @@ import Testing
         }
     }
 
-    /// Repeats the compaction once for each call to the store, and lets the store fail from that call on.
+    /// Repeats the compaction, and each time lets the store fail from a later call on.
     @Test(arguments: FaultyStore.Moment.allCases)
     func `after a crash at any step queries find every sample once`(
         moment: FaultyStore.Moment

@@ -113,8 +113,8 @@ import Testing
             )
             #expect(Set(counted) == Set(expected.keys))
 
-            // Listings include whole blocks at the start of a range, and the cutoff of the longest period acts as such
-            // a start. So they may also show series that expired at that cutoff up to a day ago.
+            // Listings include whole blocks at the start of a range, and the cutoff of the longest period limits that
+            // start. So for that period, listings may also show series whose samples expired up to a day ago.
             let most = kept(slack: Self.day).keys
             func check(_ found: [String], _ texts: (Labels) -> [String]) {
                 #expect(Set(found).isSuperset(of: expected.keys.flatMap(texts)), "\(selector)")

@@ -90,7 +90,7 @@ import Testing
         let decision = election.receive(
             from: "b",
             newestSample: Self.start + distance,
-            // A sample is never newer than its time of receipt, so an election also needs `distance <= silence`.
+            // The election treats a sample that is newer than its time of receipt as if it had that time.
             at: Self.start + silence,
             by: settings
         )

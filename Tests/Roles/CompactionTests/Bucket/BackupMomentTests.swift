@@ -9,7 +9,7 @@ import Testing
 @testable import Compaction
 @testable import StorageFixtures
 
-/// Recoveries from database backups that were made after each of a process's writes to the bucket.
+/// Recoveries from database backups, with one backup made after each write to the bucket.
 @Suite struct BackupMomentTests {
     enum Work: CaseIterable {
         case move, merge, deletion, `import`
