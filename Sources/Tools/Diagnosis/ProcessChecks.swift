@@ -151,7 +151,9 @@ struct ProcessChecks {
         )
     }
 
-    /// The age in seconds at which unflushed samples are a problem; a two-hour window is flushed minutes after its end.
+    /// The age in seconds at which unflushed samples are a problem.
+    ///
+    /// A two-hour window is flushed minutes after its end, so unflushed samples are normally not much older than 2 h.
     private static let unstoredLimit = 4 * 3600.0
 
     private var unstored: Problem? {

@@ -5,7 +5,7 @@ final class OutputFile {
     /// The name of the file in error messages.
     private let name: String
     private let descriptor: Int32
-    /// Bytes that were written.
+    /// The number of bytes that were written.
     private(set) var size = 0
 
     /// Creates a file, which must not exist.

@@ -130,7 +130,9 @@ extension RulesCommand {
                         through: times.upperBound,
                         on: connection
                     ) { time in
-                        // Warn only after the first step, so that a wrong URL or token gives just one message.
+                        // Print the warnings about failed lookups only after the backfill has made progress. A wrong
+                        // URL or token fails both the lookups and the backfill, and the user should then see only the
+                        // backfill's error.
                         if time > times.lowerBound || time == times.upperBound {
                             for text in lookups.takeWarnings() {
                                 printError("Warning: \(TerminalText.field(text))\n")

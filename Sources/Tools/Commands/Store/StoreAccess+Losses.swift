@@ -15,7 +15,7 @@ extension StoreAccess {
         try await database.acknowledge(loss: number)
     }
 
-    /// Waits until all queriers have read the losses recorded so far, and so warn of them in query results.
+    /// Waits until all queriers have read the losses recorded so far, so that query results warn of those losses.
     ///
     /// Call this method before removing the samples that those losses cover.
     func awaitLossWarnings() async throws {

@@ -143,7 +143,7 @@ struct StoreAccess: Sendable {
         if try await opened.schemaVersion() == 0 { _ = try await migrate() }
     }
 
-    /// Prepares a restored database for processes that have seen a later state of it.
+    /// Lets processes use a restored database, even if they have seen a state that is newer than the backup.
     ///
     /// Any deletion requests that ingesters have resubmitted since the restore are withdrawn.
     ///
@@ -170,8 +170,9 @@ struct StoreAccess: Sendable {
         onEvent: @escaping @Sendable (CompactionEvent) -> Void
     ) async throws -> Compactor {
         try await loadLimits()
-        // Wait until the store has been checked for commits lost in a failover, because a lost commit may have extended
-        // a retention. If commits were lost, the check restarts the delay before a retention change takes effect.
+        // A failover may have lost a commit that extended a retention period, and the compactor would then delete data
+        // too early. So wait until the ingesters have checked for lost commits. If commits were lost, that check
+        // restarts the delay before a retention change takes effect.
         try await (opened.kind as? any StoreHistory)?.waitForChecks(sleep: SystemClock().sleep)
         return Compactor(
             settings: compaction,

@@ -8,7 +8,9 @@ package enum FileError: Error, Equatable, CustomStringConvertible {
     case nativeExport
     case indentedJSON
     case lineTooLong(number: Int, limit: Int)
-    /// An Influx point with a string field is too long, so the start of the next point is unknown.
+    /// An Influx point with a string field exceeds the size limit.
+    ///
+    /// The string may span several lines, so the reader cannot skip the point by going to the next line.
     case pointTooLong(line: Int, limit: Int)
 
     package var description: String {

@@ -69,7 +69,8 @@ enum FileFormat {
                     self = .influx
                     return
                 }
-                // Skip the strings of a faulty Influx point, because their lines may look like any format.
+                // If the line begins an invalid Influx point, skip the whole point. A string field of the point may
+                // span several lines, and those lines could be mistaken for any file format.
                 next = line.startIndex + (InfluxFormat.sizeOfFaultyPoint(in: rest) ?? 0)
             case .nothing: continue
             }

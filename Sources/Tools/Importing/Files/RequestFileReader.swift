@@ -29,8 +29,8 @@ struct RequestFileReader: ~Copyable {
 
     /// Reads a file of Influx points.
     ///
-    /// A string field may contain line feeds, and its lines may look like points. So the lines that follow an opening
-    /// quote are never decoded before the end of their point is found.
+    /// A string field may span several lines, and those lines may look like points. So a point with a string field is
+    /// decoded only after its end has been found.
     mutating func readInflux(_ lines: FileLines) throws {
         let limit = TextFileReader.maximumLineSize
         var (batch, first, fullSize): ([UInt8], Int, Int) = ([], 1, Self.batchSize)
@@ -45,8 +45,9 @@ struct RequestFileReader: ~Copyable {
                     "line \(line.number) may be cut off in its timestamp; if it is whole, add a line end"
                 )
             } else {
-                // An InfluxDB 1 export begins with `CREATE DATABASE` statements. Turn them into comments instead of
-                // dropping them, because such a line may also be part of a string and hold its closing quote.
+                // An InfluxDB 1 export begins with `CREATE DATABASE` statements, which are turned into comments here.
+                // Dropping these lines would be unsafe: a line with this prefix may instead belong to a multi-line
+                // string field, and contain the closing quote of that string.
                 if line.bytes.starts(with: "CREATE DATABASE ".utf8) {
                     batch.append(UInt8(ascii: "#"))
                 }
@@ -69,7 +70,8 @@ struct RequestFileReader: ~Copyable {
 
     /// Decodes and removes the points of `batch`, except a last point whose string field is still open.
     ///
-    /// - Parameter first: The number of the first line of `batch`, before and after the call.
+    /// - Parameter first: The line number in the file at which `batch` begins. The call advances it past the removed
+    ///   lines.
     private mutating func readWholePoints(of batch: inout [UInt8], from first: inout Int) throws {
         let end = batch.withUnsafeBufferPointer(InfluxFormat.startOfOpenPoint(in:)) ?? batch.count
         try readInflux(batch[..<end], from: first)

@@ -3,7 +3,9 @@ struct LogSegments {
     struct Segment {
         let path: String
         let size: Int
-        /// Whether this is the newest segment, which may end with an incomplete record.
+        /// Whether all later segments are empty, in which case this segment may end with an incomplete record.
+        ///
+        /// Always false for the segments of a checkpoint.
         var isNewest = false
     }
 

@@ -50,8 +50,8 @@ struct PrometheusLog {
         if replay.orphanCount > 0 {
             let samples = replay.orphanCount.of("sample")
             let text = "\(path): left out \(samples) of series that the log does not name"
-            // Report a failure only if part of the log is missing, and otherwise only a note. Even a complete log may
-            // have samples of undefined series, if Prometheus has already dropped those series.
+            // These samples refer to series that no record of the log defines. That can happen even in a complete log,
+            // if Prometheus has already dropped those series. So report a failure only if part of the log is missing.
             if try LogSegments(path: path).lacksBeginning {
                 context.fail(text + "; it lacks its checkpoint")
             } else if replay.lacksNewestSeries {

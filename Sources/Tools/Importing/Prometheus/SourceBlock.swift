@@ -7,7 +7,9 @@ struct SourceBlock {
     let path: String
     let meta: BlockMeta
 
-    /// The maximum number of days with samples in a block; servers make blocks of a month at most.
+    /// The maximum number of days with samples that can be imported from one block.
+    ///
+    /// The limit is far above the normal case, because servers make blocks that span a month at most.
     static let maximumDayCount = 4000
     /// The maximum number of errors per block that are reported individually.
     private static let maximumNamedFaults = 3
