@@ -27,7 +27,7 @@ package struct EngramCommand: AsyncParsableCommand {
 
     package init() {}
 
-    /// Runs the command in the arguments of the process, and ends the process.
+    /// Parses the command line, runs the command that it names, and ends the process.
     package static func start() async -> Never {
         // SIGHUP tells a server to reload, so ignore it while a server is starting instead of letting it kill the
         // process. For other commands, the previous handler is restored below.

@@ -44,7 +44,9 @@ extension SQLStore {
         }
     }
 
-    /// Reads one block as background work; merges, imports and commands use this, but queries do not.
+    /// Reads byte ranges of one block for background work, such as a merge, an import or a command.
+    ///
+    /// Queries do not use this method.
     package func read(_ block: BlockRecord, ranges: [Range<Int>]) async throws -> [[UInt8]] {
         try await reader.read([BlockRead(block, ranges: ranges)], isBackground: true)[0]
     }
@@ -153,8 +155,11 @@ extension SQLStore {
         """
     }
 
+    /// Inserts the catalog row of a block.
+    ///
     /// - Parameters:
-    ///   - removal: The time at which to remove the block, which is then inserted as retired; nil inserts a live block.
+    ///   - removal: The time at which to remove the block. If a time is given, the block is inserted as retired; if it
+    ///     is nil, the block is inserted as live.
     ///   - seen: The number of the newest deletion request that does not apply to the block's samples; only requests
     ///     with higher numbers apply.
     /// - Returns: false if the block exists already.

@@ -23,9 +23,12 @@ extension SQLStore {
         let alike: SQLStatement = "tenant = \(tenant) and cause = \(loss.cause.rawValue)"
         // Lock, because several processes may record the same loss at the same time.
         try connection.lock("data losses")
-        // Skip the loss if an existing row already covers its time range. An acknowledged row counts only if its number
-        // is at least `first`, so that the acknowledgement of an older loss does not hide this loss. If this loss has
-        // never been recorded, `loss.number` is 0, so every acknowledged row counts unless `isNew` is set.
+        // Skip the loss if an existing row already covers its time range. This check always considers unacknowledged
+        // rows. Which acknowledged rows it considers depends on the loss:
+        // - If `isNew` is set, it considers none.
+        // - If the loss has been recorded before, it considers those from `loss.number` onwards, so that the
+        //   acknowledgement of an older loss does not hide this loss.
+        // - Otherwise `loss.number` is 0, and it considers all of them.
         let first: Int64 = isNew ? .max : loss.number
         let candidates: SQLStatement =
             "\(alike) and (acknowledged_at is null or number >= \(first))"

@@ -65,9 +65,12 @@ extension SQLStore {
         memory.knownTokens.withLock { $0.note(member) }
     }
 
-    /// - Returns: Whether the row was changed. If `withTokens` is false, a row in the pending state is left unchanged.
-    ///   Such a row indicates that the database was rolled back and may have lost the tokens, so the tokens must be
-    ///   written again.
+    /// Writes a heartbeat to the member's row.
+    ///
+    /// If `withTokens` is false, a row in the pending state is left unchanged. That state indicates that the database
+    /// was rolled back and may have lost the tokens, so the caller must repeat the update with the tokens.
+    ///
+    /// - Returns: Whether the row was changed.
     private static func update(
         _ member: RingMember,
         withTokens: Bool,
@@ -203,8 +206,8 @@ extension SQLStore {
 
     /// Reads the changes of the ring; see `RingChanges`.
     ///
-    /// A single statement reads both the rows of the selected members and the summary of all other members, so that the
-    /// two are consistent.
+    /// The result has the rows of the members that `request` selects, and a summary of all other members. A single
+    /// statement reads the rows and the summary, so that they are consistent with each other.
     package func changes(_ request: RingChanges.Request) async throws -> RingChanges {
         let named = SQLStatement.list((request.instances + [""]).map { "\($0)" })
         return try await read(.cluster) { [memory] connection in
@@ -277,7 +280,8 @@ extension SQLStore {
         ) { row in
             (instance: try row.text(0), epoch: try row.integer(1), tokens: try row.tokens(2))
         }
-        // `rows` and `indices` are in the same order, but members that were deleted in the meantime have no row.
+        // `rows` lists the members in the same order as `indices`, so walk through both together. Skip any member that
+        // has no row, which means that it was deleted after `members` was read.
         var rest = rows[...]
         for index in indices {
             guard let row = rest.first, row.instance == members[index].instance else { continue }

@@ -63,8 +63,9 @@ extension SQLStore {
 
     /// Records the progress of the log.
     ///
-    /// The recorded `storedThrough` only rises, unless it lies in the future, as it does after a clock that had jumped
-    /// ahead is corrected. A time in the future would make new samples count as stored.
+    /// The recorded `storedThrough` normally only rises. But if the recorded time lies in the future, it is
+    /// overwritten, because it would make new samples count as stored. That can happen when a clock jumps ahead and is
+    /// later corrected.
     ///
     /// - Parameter isClosed: Whether the process has stopped accepting samples.
     package func note(_ log: SingleLog, isClosed: Bool, at now: Int64) async throws {

@@ -28,7 +28,8 @@ extension SQLStore {
                 "select \(.nowMilliseconds), catalog_due_at, catalog_term from cluster"
             ) { (now: try $0.integer(0), dueAt: try $0.integer(1), term: try $0.text(2)) }
             guard let row = rows.first else { return nil }
-            // A wait that is longer than the longest pause means that the clock has been set back.
+            // If `dueAt` is more than `longestPause` in the future, the clock has been set back, so treat the check as
+            // due.
             let isDue = row.dueAt <= row.now || row.dueAt - row.now > Self.longestPause
             guard isDue || !onlyIfDue || row.term != term else { return nil }
             return (row.now, try Self.differences(connection).isEmpty)

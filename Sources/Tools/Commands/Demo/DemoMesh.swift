@@ -12,10 +12,10 @@ struct DemoMesh: Sendable {
     private static let sparseInterval: Int64 = 150_000
     /// The age up to which samples count as recent; only recent samples have exemplars.
     private static let recent: Int64 = 3_600_000
-    /// The time constant, in milliseconds, of the exponential growth of the scrape interval with the age of the
-    /// samples.
+    /// The time constant, in milliseconds, that controls how quickly older samples become sparser.
     ///
-    /// Each time the age increases by this much, the interval grows by the factor e.
+    /// For samples older than `recent`, the scrape interval grows exponentially until it reaches `sparseInterval`. Each
+    /// time the age increases by this constant, the interval grows by the factor e.
     ///
     /// The growth must be slow, so that neighbouring intervals differ by less than 10 %. If the gap before the first
     /// sample in a range is 10 % longer than the average interval, `rate` wrongly assumes that the series starts within

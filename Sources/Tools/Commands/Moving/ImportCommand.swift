@@ -146,7 +146,7 @@ struct ImportCommand: AsyncParsableCommand {
         }
     }
 
-    /// The source as messages name it; a URL is not shown, because it may contain a password.
+    /// The name of the source for use in messages; a URL is not shown, because it may contain a password.
     private var shownSource: String { isURL || source.contains(/:.*@/) ? "the source" : source }
 
     private var isURL: Bool { source.lowercased().starts(with: /https?:\/\//) }

@@ -66,8 +66,9 @@ extension StoreAccess {
             try await body(target)
         }
         do {
-            // Try to open an SQLite file as its main writer. Only the main writer checkpoints SQLite's WAL, which would
-            // otherwise keep growing during the import.
+            // For an SQLite file, `compacts` makes this process the main writer, which only one process can be at a
+            // time. Only the main writer checkpoints SQLite's WAL, which would otherwise keep growing during the
+            // import. If another process is already the main writer, `open` throws `Compacted`.
             try await open(arguments, isNew: !isDryRun, compacts: !isDryRun, use)
         } catch is Compacted {
             try await open(arguments, use)

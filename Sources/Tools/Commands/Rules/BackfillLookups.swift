@@ -1,6 +1,8 @@
 internal import QueryClient
 
-/// Reads what a backfill should know about the server but can do without, and collects a warning for each failure.
+/// Reads optional information from the server for a backfill, such as the retention and the pending deletions.
+///
+/// A failed request does not stop the backfill; the failure is collected as a warning.
 struct BackfillLookups {
     private var warnings: [String] = []
 

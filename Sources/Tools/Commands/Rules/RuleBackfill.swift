@@ -19,8 +19,9 @@ struct RuleBackfill {
         var limit: Int
         /// The tenant's pending deletion requests.
         var deletions: DeletionRules
-        /// The series that had a sample at the last evaluation written so far; each gets a staleness marker if it does
-        /// not continue.
+        /// The series that the rule produced in the latest evaluation so far.
+        ///
+        /// If one of these series is missing from the next evaluation, it gets a staleness marker.
         var open: Set<Labels> = []
         var writtenCount = 0
         /// The number of samples that were not written because the server already had another value at their time.
@@ -166,7 +167,8 @@ extension RuleBackfill.Recording {
             )
             note(warnings)
             let times = first - queryOffset...last - queryOffset
-            // This query must come before `open` changes, because its answer may be too large too.
+            // Query the stored results before `samples(of:_:)` changes `open`. This query can also throw `TooLarge`,
+            // and the retry with half the range then needs the unchanged `open`.
             let stored = try await StoredResults(
                 of: rule,
                 interval: schedule.interval,
