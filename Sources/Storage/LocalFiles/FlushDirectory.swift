@@ -48,7 +48,8 @@ package final class FlushDirectory: FlushArchive {
                     contents.blocks.append((number, try FlushFile.record(head)))
                 }
             } catch {
-                // Other errors of the system, such as missing permissions, say nothing about the file's contents.
+                // Treat the file as damaged only if it cannot be decoded or if reading it fails with `EIO`. Other
+                // system errors, such as missing permissions, say nothing about the file's contents.
                 if case FileLogError.system(_, _, _, let code) = error, code != EIO { throw error }
                 contents.damaged.append("\(path)/\(name)")
                 unlink("\(path)/\(name)")

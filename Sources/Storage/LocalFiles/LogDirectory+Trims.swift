@@ -61,7 +61,9 @@ extension LogDirectory {
         try sync(calls)
     }
 
-    /// Deletes each ``TenantTrim`` that affects only segments up to and including `segment`, which have been deleted.
+    /// Deletes each ``TenantTrim`` that affects only deleted segments.
+    ///
+    /// - Parameter segment: The number of the newest segment that has been deleted.
     func removeTrims(through segment: UInt64) throws(FileLogError) {
         try removeTrims { $0.trim.rest <= segment + 1 }
     }

@@ -125,7 +125,8 @@ struct LogWriter: ~Copyable {
 
     /// Deletes the segments that the batch's `removeSegments` tasks specify.
     ///
-    /// A failure affects no record, and the next `removeSegments` task tries to delete the same segments again.
+    /// If the deletion fails, the log continues to write records. The next `removeSegments` task then tries to delete
+    /// the same segments again.
     private func remove(_ work: LogQueue.Work) {
         var bound: UInt64 = 0
         for case .removeSegments(let below) in work.orders { bound = max(bound, below) }

@@ -18,7 +18,7 @@ struct DatabaseState {
     private var lastAnswer: Instant?
     /// The start time of each wait for a response that is in progress, by wait ID.
     ///
-    /// Only waits for responses that a healthy database sends at once are recorded.
+    /// A wait is recorded only if a healthy database would respond at once.
     private var waits: [Int: Instant] = [:]
     private var lastWaitID = 0
     private var isRecovering = false

@@ -43,7 +43,8 @@ extension PostgresConnection {
         let name = try literal(Self.applicationName(of: settings))
         let idle = Int(settings.answerTimeout / .milliseconds(1))
         do {
-            // Nothing is closed if the URL overrides application_name, because other processes then share that name.
+            // The test of `current_setting` makes the statement close nothing if the URL overrides `application_name`.
+            // The name from the URL is shared with other processes, so it does not identify this process's sessions.
             try run(
                 """
                 select pg_terminate_backend(pid) from pg_stat_activity

@@ -75,7 +75,7 @@ struct PostgresRow: SQLRow {
     }
 }
 
-/// Reads a value from its start to its end.
+/// Reads the parts of one binary column value in order, such as the header and the elements of an array.
 private struct BinaryReader {
     let bytes: UnsafeRawBufferPointer
     let column: Int

@@ -153,8 +153,9 @@ extension PostgresStore: StoreHistory {
             // mark, because the operator already knows that the database was rolled back, and the restore procedure
             // deals with absent ingesters.
             try connection.execute("update unchecked_ingesters set is_doubtful = false")
-            // Withdraw the resubmitted deletion requests. Keep the data losses that were recorded for them, because
-            // those records may have been merged with records of real losses.
+            // Withdraw the resubmitted deletion requests that are still pending. Each resubmission also recorded a
+            // possible data loss. Keep those loss records, because they may have been merged with records of real
+            // losses.
             return try connection.execute(
                 "delete from deletions where is_repeated and phase = 'ordered'"
             )
@@ -163,15 +164,16 @@ extension PostgresStore: StoreHistory {
 
     /// Records a possible data loss for each deletion request whose progress may have been lost in a database rollback.
     ///
-    /// Ingesters flush their samples for each deletion request, and the database records that they have done so. If
-    /// that record is lost, samples written after the flush cannot be told apart from older samples, and may be deleted
-    /// with them.
+    /// For each deletion request, ingesters flush their samples, and the database records that they have done so. If a
+    /// rollback loses that record, samples written after the flush cannot be told apart from older samples. The
+    /// deletion may then remove both.
     ///
     /// A loss is also recorded for every request that is newer than the oldest pending request. The reason is that
     /// ingesters store blocks again after a rollback, and these newer requests apply to those blocks too.
     private static func recordInterruptedDeletions(_ connection: PostgresConnection) throws {
-        // The progress of the earlier terms tells when this term began. A progress in the future comes from a wrong
-        // clock, so it counts as 0.
+        // The last condition selects the requests that finished during the current term. It uses the highest `progress`
+        // of the earlier terms, which is roughly a timestamp, as the start of the current term. A `progress` value that
+        // is in the future comes from a wrong clock, so the query replaces it with 0.
         let losses = try connection.query(
             """
             select tenant_id, start_time, end_time from deletions
@@ -206,9 +208,13 @@ extension PostgresStore: StoreHistory {
             "delete from unchecked_ingesters where not (went_back or is_doubtful)"
         )
         try connection.execute("update unchecked_ingesters set since = \(now), end_time = \(now)")
-        // Only the previous term has a timeline, unless the server reports none. The progress of that term is in the
-        // future if the clock has been set back. Keep `reached` below every mark of the new term, so that an ingester
-        // with a new disk does not seem to remember the flushes of the previous term.
+        // The subquery finds the `progress` of the previous term, which is the only term whose `timeline` is still set.
+        // If no term has a timeline, the subquery takes the highest `progress` instead.
+        //
+        // That `progress` is in the future if the clock has been set back, so cap `reached` just below the current
+        // time. An ingester concludes that it knows all its flushes if its `FlushNotes.completeSince` is at most
+        // `reached`. Without the cap, an ingester with a new disk, whose notes begin only in the new term, would pass
+        // that test.
         try connection.execute(
             """
             insert into unchecked_ingesters (instance, start_time, end_time, reached, since)

@@ -2,7 +2,7 @@ import ClusterInterface
 import Dispatch
 import Synchronization
 
-/// Opens connections to the newest server of a URL that accepts writes.
+/// Opens connections to the newest writable server among those that the database URL lists.
 struct ServerSearch: Sendable {
     let addresses: [ServerAddress]
     let settings: PostgresSettings

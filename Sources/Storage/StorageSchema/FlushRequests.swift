@@ -2,7 +2,7 @@ internal import ClusterInterface
 internal import HashRing
 package import MetricsModel
 
-/// Passes a request to flush a tenant from a command to a server, using the store as the channel.
+/// Lets a command ask a server to flush a tenant, by passing the request through the store.
 ///
 /// Commands use this if they cannot reach the ingesters.
 ///
