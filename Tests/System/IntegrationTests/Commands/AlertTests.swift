@@ -156,7 +156,7 @@ extension IntegrationTests.AlertTests {
             in: prometheus
         ) {
             count += 1000
-            // Each request has more series, until the ingester runs out of memory for them.
+            // Each request has more series than the last, so the ingester eventually has no memory for them.
             _ = try engram.send(.push(Self.series(count)))
         }
         try disk.fill()

@@ -55,8 +55,8 @@ extension IntegrationTests.BackfillTests {
         for round in 1...2 {
             let run = try CommandRun(command)
             #expect(run.status == 0, "\(run.text)")
-            // Job `a` has a result at every step. Job `b` has none in its gap once the 5-minute lookback has passed,
-            // and gets a staleness marker there.
+            // Job `a` has a result at every step. The results of job `b` stop with a staleness marker 5 minutes (the
+            // lookback) into its gap, and resume after the gap.
             #expect(run.text.contains("total: samples: 5"), "\(run.text)")
             let written = try client.samples("{__name__=~\"total|ratio\"}", start...now)
             #expect(written.count == 4)

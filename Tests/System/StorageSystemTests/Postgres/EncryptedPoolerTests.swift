@@ -17,7 +17,8 @@ import Testing
 struct EncryptedPoolerTests {
     /// A slow pooler sends TLS records that are larger than the free space in libpq's buffer.
     ///
-    /// libpq then reads only a part of the record. The rest has already left the socket, so polling does not report it.
+    /// libpq then reads only a part of a record. The TLS library has already taken the rest from the socket, so polling
+    /// the socket does not report that more data is waiting.
     @Test func `answers behind a pooler with TLS arrive at once, whatever their size`() throws {
         let databaseURL = try ThrowawayPostgres.shared.get().freshDatabase()
         let authority = try TestAuthority()
