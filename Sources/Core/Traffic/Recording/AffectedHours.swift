@@ -37,8 +37,8 @@ struct AffectedHours: Sendable {
 
     /// Sets ``toCompare`` to the next hours to compare with a new count; returns false if none are left.
     ///
-    /// The hours to compare end once every series with samples in `span` has had its first sample after `start`. The
-    /// events of a gap are recorded in the hour of that sample.
+    /// The hours to compare end once every series with samples in `span` has had its first sample after `start`. If
+    /// a series has a gap before that sample, the events during the gap are recorded in the hour of that sample.
     ///
     /// - Parameter start: The time at which the search begins. The round compares the hours between `span` and this
     ///   time anyway.
