@@ -26,9 +26,9 @@ extension SelectedExemplars: ListItem {
 
     /// Splits a series with many exemplars into several items with the same labels.
     ///
-    /// Each item is filled up to `size`, the size of one ``ListMessage`` of the response, so no two of these items end
-    /// up in the same message. The receiver therefore only has to join the last item of one message with the first item
-    /// of the next.
+    /// Each item except the last is filled up to `size`, the size of one ``ListMessage`` of the response. No two of
+    /// these items therefore end up in the same message, and the receiver only has to join the last item of one message
+    /// with the first item of the next.
     func split(into size: Int) -> [SelectedExemplars] {
         var parts: [SelectedExemplars] = []
         var part = SelectedExemplars(labels: labels, exemplars: [])
