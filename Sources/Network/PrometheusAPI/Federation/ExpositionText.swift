@@ -19,9 +19,10 @@ struct ExpositionText: ExpositionWriter {
     /// A histogram's `# TYPE` line covers the metrics that have its name plus `_bucket`, `_count` or `_sum`.
     private var histograms: [String] = []
 
-    /// The limit in bytes on the size of a histogram's labels multiplied by the number of its bucket bounds.
+    /// The maximum total size in bytes of the labels in the classic form of one histogram.
     ///
-    /// The classic form repeats the labels for each bucket, so a histogram above this limit is omitted.
+    /// The classic form repeats the labels for each bucket, so their size counts once for each bucket bound. A
+    /// histogram that exceeds this limit is omitted.
     private static let maximumRepeatedSize = 4 << 20
 
     init(_ format: ExpositionFormat) { self.format = format }
