@@ -31,10 +31,10 @@ package final class BlockUploader: Sendable {
     /// How long optional uploads are skipped after a failure, in milliseconds.
     private static let pause: Int64 = 60_000
 
-    /// - Parameter isRecovery: Whether the uploader works for a recovery, which changes two cases. First, while the
-    ///   database waits to become the bucket's owner, placing a block with the source `.bucket` normally fails; a
-    ///   recovery stores the block in the database instead. Second, if the catalog already lists a new block, a
-    ///   recovery stores that block's bytes in the database.
+    /// - Parameter isRecovery: Whether the uploader works for a recovery. A recovery stores a new block in the database
+    ///   in two additional cases. The first is that the catalog already lists the block. The second is that the block
+    ///   was made from blocks in the bucket, and the database is still waiting to become the bucket's owner. Outside a
+    ///   recovery, ``place(_:from:)`` throws ``NotOwner`` in the second case.
     package init(_ bucket: ManagedBucket, isRecovery: Bool = false) {
         self.bucket = bucket
         self.isRecovery = isRecovery
