@@ -187,7 +187,8 @@ public final class FlushKeeper: BlockStore {
         // Find the time of the last check. The progress of the last known mark is close to that time, but is too high
         // if the database's clock has been set back. So use the time that this process has recorded, if it is earlier.
         let checkedAt = state.withLock { min($0.checkedAt, (known ?? status.mark).progress) }
-        // Start the read before the last check, because a deletion may be committed some time after it was requested.
+        // Also read the deletions that were requested shortly before the last check, because a deletion may be
+        // committed some time after it was requested.
         let deletions = try await history.deletions(
             requestedSince: min(checkedAt, status.now) - FlushJournal.longestDeletionCommit,
             limit: FlushJournal.maximumDeletions
