@@ -44,7 +44,7 @@ struct LabelPages {
         /// Removes and returns series from the front of `series`; nil if there are none to take.
         ///
         /// - Parameters:
-        ///   - end: The series whose labels do not sort after `end` are taken.
+        ///   - end: An inclusive upper bound on the labels of the series to take.
         ///   - size: The total size in bytes of the labels to take; used only if `end` is nil.
         mutating func take(through end: Labels?, size: Int) -> StoredSelection? {
             var range = series.indices

@@ -49,8 +49,8 @@ struct ReplicaComparison {
     /// The series to fetch next, by member; empty once the answer is complete, after two rounds at most.
     ///
     /// The first round fetches each version of a series from one member that has it. If the series has changed on that
-    /// member in the meantime, the second round fetches it from the other members. As an exception, if at most
-    /// ``fewSeries`` copies are missing, the first round already fetches each copy from the member that holds it.
+    /// member in the meantime, the second round fetches it from the other members. As an exception, if the querier
+    /// lacks at most ``fewSeries`` copies, the first round already fetches each copy from the member that holds it.
     ///
     /// - Parameter isNear: Whether a member is in the zone of the querier.
     mutating func nextRound(isNear: (Int) -> Bool) -> [Int: [Fingerprint]] {
