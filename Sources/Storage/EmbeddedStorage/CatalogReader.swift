@@ -40,7 +40,7 @@ final class CatalogReader: Sendable {
         return rows.withLock { $0.find(tenant, range, version: version) }
     }
 
-    /// Reads from the file the tenant's catalog rows that overlap `range`.
+    /// Returns the tenant's catalog rows that overlap `range`, reading them from the file.
     ///
     /// To serve later queries from memory, it reads and caches the rows of a wider time range than `range`.
     ///
@@ -59,7 +59,7 @@ final class CatalogReader: Sendable {
         }
     }
 
-    /// Returns each tenant's unprocessed deletions and its newest processed deletion, oldest request first.
+    /// Returns each tenant's unprocessed deletions and its newest processed deletion, sorted by sequence number.
     ///
     /// - Parameter read: Reads these deletions for all tenants from the file.
     func latestDeletions(
