@@ -76,8 +76,8 @@ extension SQLStatement {
 /// A counter that never goes back.
 ///
 /// In SQLite, the next version of overrides or of rule groups is the highest version in the table plus 1. These two
-/// counters could therefore go back if rows were deleted. The other counters keep their values even if the rows that
-/// use their numbers are deleted.
+/// counters therefore rely on the rows of their tables never being deleted. The other counters keep their values even
+/// if the rows that use their numbers are deleted.
 package enum SQLCounter: String, CaseIterable, Sendable {
     case leaseEpochs = "lease_epochs"
     case electionVersions = "ha_election_versions"

@@ -64,8 +64,8 @@ extension SQLStore {
     /// Records the progress of the log.
     ///
     /// The recorded `storedThrough` normally only rises. But if the recorded time lies in the future, it is
-    /// overwritten, because it would make new samples count as stored. That can happen when a clock jumps ahead and is
-    /// later corrected.
+    /// overwritten, because it would make new samples count as stored. Such a time is left behind when the clock jumps
+    /// ahead and is later corrected.
     ///
     /// - Parameter isClosed: Whether the process has stopped accepting samples.
     package func note(_ log: SingleLog, isClosed: Bool, at now: Int64) async throws {
