@@ -127,7 +127,8 @@ final class RestoredDatabaseTests {
         _ = try await keeper.publish(Self.block(2))
         _ = try await keeper.check()
         _ = try await follower.look()
-        // No check follows this block, so the keeper has no receipt (a database mark made after the commit) for it.
+        // `keeper.check()` is not called between this block's commit and the restore. So the keeper has no receipt for
+        // the block, that is, no `StoreMark` that was made after the commit.
         _ = try await keeper.publish(Self.block(3))
         try restore()
 
@@ -310,7 +311,8 @@ final class RestoredDatabaseTests {
             "revoke execute on function pg_control_system() from public",
             url: url.replacing("//engram@", with: "//postgres@")
         )
-        // `backUp()` also closes the open connections, which already know the timeline.
+        // Open connections have already read PostgreSQL's timeline ID. `backUp()` closes them, and new connections can
+        // no longer read that ID.
         try backUp()
         try restore()
         _ = try await keeper().check()

@@ -12,7 +12,8 @@ import Testing
             #expect(file.take(before: 1) == nil)
             try file.write(past, after: 7)
             #expect(file.take(before: 8) == past)
-            // If the run that took the file ends without storing everything, the run after it finds no file.
+            // `take` has removed the file. So if this run ends without flushing everything, the next run does not read
+            // outdated state.
             #expect(file.take(before: 8) == nil)
         }
     }

@@ -43,7 +43,8 @@ import Testing
     @Test(arguments: [[1, 3], [3, 1]] as [[Int64]])
     func `zooming at the same step gives every step once`(hours: [Int64]) async throws {
         try await RecentResultTests.withGroup(1) { place, group in
-            // After a restart, the pieces of the results cache have the same `SampleVersion`, whatever their length.
+            // Restart the ingester, so that all cached time ranges have the same `SampleVersion`. The results cache
+            // then cannot use the version to tell a short range from a long one.
             try await group.restart(0)
             let querier = RecentResultTests.querier(place, group, Reads())
             let end = (group.now - Self.hour) / (15 * Self.minute) * (15 * Self.minute)

@@ -113,8 +113,9 @@ import Testing
             )
             #expect(Set(counted) == Set(expected.keys))
 
-            // Listings include whole blocks at the start of a range, and the cutoff of the longest period limits that
-            // start. So for that period, listings may also show series whose samples expired up to a day ago.
+            // A listing of series or labels starts at the cutoff of the longest retention period, but includes the
+            // whole of a block that spans this cutoff. So a series with the longest period may still be listed if its
+            // samples expired up to a day ago.
             let most = kept(slack: Self.day).keys
             func check(_ found: [String], _ texts: (Labels) -> [String]) {
                 #expect(Set(found).isSuperset(of: expected.keys.flatMap(texts)), "\(selector)")

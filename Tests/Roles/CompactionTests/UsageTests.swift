@@ -85,7 +85,7 @@ import Testing
 
     @Test func `metrics add up to the tenant, and a block counts at its first sample`() async throws
     {
-        // It has histograms, start timestamps and overlapping blocks.
+        // This fixture has histograms, start timestamps and overlapping blocks.
         let fixture = try DayFixture.replicated()
         try await StoreFixture.with { place in
             for block in fixture.blocks { try await place.store.publish(block) }

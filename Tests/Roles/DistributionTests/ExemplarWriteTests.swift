@@ -274,7 +274,7 @@ import Testing
         limits.maxMetadata = 5
         limits.maxGlobalMetadataPerMetric = 2
         let outcome = try await cluster.push(writer, limits: limits)
-        // Clients should not send it again.
+        // The refused metadata must not make clients send the request again.
         #expect(outcome.isComplete)
         #expect(outcome.samplesWritten == 30)
         #expect(outcome.exemplarsWritten == 1)

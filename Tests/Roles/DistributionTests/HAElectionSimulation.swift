@@ -16,7 +16,9 @@ import Testing
         var nextPoll: Int64
     }
 
-    /// A replica's true times of last request and newest stored sample, which a distributor may not know yet.
+    /// The actual time of a replica's last request, and the actual timestamp of its newest stored sample.
+    ///
+    /// A distributor may not know these values yet.
     private struct Truth {
         var receivedAt: Int64
         var storedSample: Int64

@@ -90,7 +90,8 @@ import Testing
         let decision = election.receive(
             from: "b",
             newestSample: Self.start + distance,
-            // The election treats a sample that is newer than its time of receipt as if it had that time.
+            // The election caps a sample's timestamp at this time of receipt. So a `distance` greater than `silence`
+            // counts as `silence`.
             at: Self.start + silence,
             by: settings
         )
@@ -140,8 +141,8 @@ import Testing
         #expect(!election.adopt(row("a", version: 4), at: Self.start))
         #expect(!election.adopt(row("a", version: 5), at: Self.start))
         #expect(election.elected?.replica == "b")
-        // The exception is a row that is older than the version that a change expected (`insteadOf`). It shows that the
-        // store was restored, so it is adopted.
+        // An older row is adopted in one case: its version is lower than `insteadOf`, the version that this distributor
+        // expected to replace. That shows that the store was restored from a backup.
         #expect(!election.adopt(row("a", version: 4), insteadOf: 4, at: Self.start))
         #expect(election.adopt(row("a", version: 4), insteadOf: 5, at: Self.start))
         #expect(election.change(electing: "c").expectedVersion == 4)
@@ -268,7 +269,8 @@ import Testing
         #expect(first?.replica == "a" && first?.expectedVersion == 1)
         let told = row("a", version: 2, newestSample: Self.start, receivedAge: 20_004)
         #expect(!election.adopt(told, at: Self.start + 20_001))
-        // No request has arrived since the update, and the stored age differs by only 3 ms, so no update is due.
+        // No update is due, because no request has arrived since the last update. It does not matter that the row's
+        // `receivedAge` differs by 3 ms from the one that this distributor sent.
         #expect(election.refresh(at: Self.start + 90_000, jitter: 5000, by: settings) == nil)
         _ = election.receive(
             from: "a",

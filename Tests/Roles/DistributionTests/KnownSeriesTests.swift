@@ -38,8 +38,8 @@ import Testing
     @Test func `series are found in any order, among unknown and similar ones`() {
         var random = SeededGenerator(seed: 3)
         let known = KnownSeries(maximumSeries: 100_000)
-        // The second half of `all` differs from the first only in the lowest bit, which the tags of the hash index
-        // omit.
+        // Each fingerprint in the second half of `all` differs from one in the first half only in its lowest bit. The
+        // cache's hash index ignores that bit in its tags, so a lookup must also compare the keys of the entries.
         let series = Self.series(0..<1500)
         let all = series + series.map { Fingerprint(high: $0.high, low: $0.low ^ 1) }
         for number in all.indices where number % 7 != 0 {
@@ -101,7 +101,7 @@ import Testing
         known.note(old, sentTo: 1, tenant: departed, salt: 0)
         known.note(live[..<100], sentTo: 1, tenant: seed, salt: 0)
         #expect(count(live, of: seed) == 100)
-        // The first request starts a sweep.
+        // The distributor's first request makes the cache drop its unused series (`sweepIfDue`).
         _ = try await cluster.push(TestCluster.request(series: 0..<1))
         #expect(count(live, of: seed) == 100)
         #expect(count(old, of: departed) == 0)

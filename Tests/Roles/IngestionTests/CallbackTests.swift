@@ -24,7 +24,8 @@ import Testing
             return depths.withLock { $0.count }
         }
         #expect(counts[0] > 0 && counts[99] == counts[0])
-        // Foundation lists at most 128 frames, so it would hide the growth of a deeper stack.
+        // Foundation reports at most 128 stack frames. The check above could not see any growth beyond that depth, so
+        // make sure that the stack stayed below it.
         #expect(depths.withLock { $0.allSatisfy { $0 < 128 } })
     }
 }

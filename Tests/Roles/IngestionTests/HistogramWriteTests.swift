@@ -88,7 +88,8 @@ import WriteAheadLog
     }
 
     @Test func `samples of all kinds are stored and read back`() async throws {
-        // There are no late samples, because samples of both kinds are appended by time.
+        // The batch must be accepted without an out-of-order window, because the ingester appends the floats and
+        // histograms of a series together in timestamp order.
         let fixture = Fixture { $0.lateWindow = 0 }
         #expect(try await fixture.ingester.write(batch()) == WriteAnswer())
         expectSame(try await memory(of: fixture.ingester))

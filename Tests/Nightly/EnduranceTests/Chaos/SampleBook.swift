@@ -63,7 +63,7 @@ final class SampleBook: Sendable {
         }
     }
 
-    /// The last request before the first one that is not acknowledged; -1 if there is none.
+    /// The highest request number up to which all requests are acknowledged; -1 if request 0 is not acknowledged.
     var settled: Int {
         fates.withLock { ($0.firstIndex { $0 != .acknowledged } ?? $0.count) - 1 }
     }

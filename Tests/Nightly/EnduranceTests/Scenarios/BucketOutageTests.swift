@@ -65,7 +65,8 @@ extension EnduranceTests.BucketOutageTests {
         #expect(try ask(daysAgo: 10, engram).text.contains(#""48""#))
         try exportAndImport(engram, store + bucket)
 
-        // The deletion makes the compactor wait for the bucket.
+        // Pause the bucket and request a deletion, so that the compactor has to wait for the bucket. Recent blocks must
+        // still be merged meanwhile.
         server.pause()
         defer { server.resume() }
         let deletion = try engram.send(

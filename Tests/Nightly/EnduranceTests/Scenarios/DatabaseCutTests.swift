@@ -34,8 +34,9 @@ extension EnduranceTests.DatabaseCutTests {
             heartbeatTimeout: "3s",
             ownsPostgres: true
         )
-        // The ingesters know nothing about samples from before their first start, whose timestamps may be up to 12 s
-        // after that start. The queries below reach back 2 s, so wait until their range is past those timestamps.
+        // The ingesters cannot know which samples were stored before their first start. Because of `grace`, those
+        // samples may have timestamps up to 12 s after that start. The queries below reach back 2 s, so wait until
+        // their time range begins after those timestamps.
         sleepSeconds(15)
         for process in cluster.ingesters + cluster.queriers { #expect(try process.stop() == 0) }
         try cluster.start()

@@ -332,7 +332,9 @@ import Testing
         #expect(Set(outcomes) == [true, false])
     }
 
-    /// - Returns: Whether the flushed block has lost samples; nil if the recovery needs fewer requests.
+    /// Runs a recovery, and flushes a block just before the bucket request with the given number, counted from 0.
+    ///
+    /// - Returns: Whether the flushed block has lost samples; nil if the recovery ends before that request.
     private func recover(flushingAtRequest number: Int) async throws -> Bool? {
         var isLost: Bool?
         try await BucketScene.with { scene async throws in

@@ -83,7 +83,8 @@ import Testing
 
             try await scene.withSuccessor(nil) { restored async throws in
                 #expect(try await restored.recover().failures == [])
-                // Only a retirement mark tells a new database that the damaged object was given up.
+                // A new database enters the damaged object in its catalog again, unless a retirement mark in the bucket
+                // says that the object's block was dropped.
                 let isEntered = try await restored.blocks.contains { $0.objectKey == key }
                 #expect(isEntered == (!isMarked && !isRepeated))
                 #expect(try await restored.faults == [])

@@ -215,7 +215,8 @@ import WriteAheadLog
             failures += await fixture.ingester.flushDue().failures.count
         }
         #expect(fixture.store.blocks.isEmpty && failures > 0)
-        // There are far fewer attempts than minutes, because each builds a block in vain.
+        // Each failed flush builds a block in vain, so retries must back off: fewer than 90 attempts per tenant in
+        // these 480 minutes.
         #expect(fixture.store.calls.count < 5 * 90)
         let before = try await SampleSet.memory(of: fixture.ingester, tenants)
         #expect(before.count == 5 * 8 * 60)

@@ -95,8 +95,10 @@ import WriteAheadLog
         #expect(await cluster.members[2].ingester.flushAll() == FlushReport())
     }
 
-    /// The ingester must publish again, because it keeps a block for a database failover only after a successful
-    /// publish.
+    /// Checks that the ingester publishes the block again, although the store already has it.
+    ///
+    /// An ingester keeps a copy of a block, to store it again after a database failover, only once a publish has
+    /// succeeded.
     @Test(arguments: [false, true])
     func `a block whose commit got no answer is published again`(restarts: Bool) async throws {
         let cluster = Cluster(memberCount: 3)

@@ -42,7 +42,7 @@ import Testing
         #expect(new !== old)
         #expect(!fixture.ingester.heads.forgetIfEmpty(new))
         #expect(try await series(fixture, tenant).count == 5)
-        // The old head cannot remove the new one from the table.
+        // Forgetting the old head again returns true, but must leave the new head in the table.
         #expect(fixture.ingester.heads.forgetIfEmpty(old))
         #expect(fixture.ingester.heads.existing(tenant) === new)
     }

@@ -61,8 +61,8 @@ import WriteAheadLog
             if run.pick(below: 3) == 0 { try await run.go(on: second, steps: 3) }
             try second.replay(old[...count], from: max(start, old.positions[count]))
         }
-        // The replay needs a second round only if more than 64 batches arrive. About a third of the steps write a
-        // batch, so 280 steps are enough.
+        // Batches that arrive during the replay are themselves replayed in rounds. This test needs two rounds, which
+        // takes more than 64 batches. About a third of the steps write a batch, so 280 steps are enough.
         try await run.go(on: second, steps: 280)
         var next = firstSegment
         var rounds = 0
