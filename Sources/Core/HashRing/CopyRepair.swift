@@ -12,10 +12,10 @@ package struct CopyRepair: Sendable {
             ///
             /// ``DeadMembers`` can remove the member once the other members have done this flush.
             case removal
-            /// A member that has missed writes now accepts them.
+            /// A member has arrived that may lack copies of earlier samples.
             ///
-            /// Either the member is back after a crash, or it began to accept writes while the ring had too few members
-            /// for full replication.
+            /// Either the member is back after a crash or a restart, or it began to accept writes while too few members
+            /// accepted writes for full replication.
             case arrival
             /// Distributors cannot reach a member although it sends heartbeats.
             case disconnection

@@ -13,8 +13,8 @@ public struct RingDepartures: Sendable {
     private var departed: [Name: Int64] = [:]
     /// The time of the latest departure that is not recorded in `departed`.
     ///
-    /// Departures before the first read of the ring are unknown. The value therefore starts as the time of the first
-    /// read.
+    /// Departures before the first read of the ring are unknown, unless ``add(_:others:at:)`` has supplied them. If
+    /// they are unknown, the value starts as the time of the first read.
     private var unnamed = Int64.max
     private var isFirst = true
 

@@ -108,8 +108,8 @@ public struct BlockLabelQuery: Sendable {
 
     /// Computes the result from the directory's list of metrics, without reading label pages.
     ///
-    /// That list is enough if the matchers test only the metric name, because then all series of a metric match or none
-    /// does.
+    /// That list is enough if `plan` has no tests for individual series, because then all series of the selected
+    /// metrics match.
     private mutating func answerFromDirectory() {
         for index in plan.metrics {
             let metric = directory.metrics[index]

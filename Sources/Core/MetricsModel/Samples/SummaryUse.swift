@@ -58,9 +58,9 @@ package struct SummaryUse: Sendable, Hashable {
         package static let pairs = Needs(rawValue: 2)
         /// The sum of the omitted samples, which `sum_over_time` and `avg_over_time` need.
         ///
-        /// These functions read with ``SummaryFact/nothing``. With this option set, a read with that fact replaces each
-        /// run of omitted samples by one sample that holds their sum. It omits a run only if the sum is exact in any
-        /// order of addition.
+        /// The option affects reads that ask for ``SummaryFact/nothing``, as these two functions do. Such a read
+        /// replaces each run of omitted samples by one sample that holds their sum. It omits a run only if the sum is
+        /// exact in any order of addition.
         package static let sums = Needs(rawValue: 4)
         /// The start timestamps; with this option, samples are omitted only where the start timestamp does not change.
         package static let starts = Needs(rawValue: 8)

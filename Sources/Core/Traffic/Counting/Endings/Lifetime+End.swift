@@ -4,8 +4,8 @@ internal import MetricsModel
 extension Lifetime {
     /// The shortest time in milliseconds for which a series must have been idle to be considered expired.
     ///
-    /// Senders remove a series only after it has been idle for five minutes or more. The measured idle time can be
-    /// shorter than that, because it runs from the last event to the last sample, which comes before the removal.
+    /// The idle time runs from the series' last event to its last sample. If a series ends after a shorter idle time,
+    /// ``isBusyAtEnd(interval:_:)`` assumes that the sender did not remove it for being idle.
     private static let shortestExpiry = 4 * Slots.minute
 
     /// The tolerance for the time of a scrape, in milliseconds.
