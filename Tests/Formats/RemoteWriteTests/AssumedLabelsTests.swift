@@ -3,7 +3,9 @@ import RemoteWrite
 import TestSupport
 import Testing
 
-/// Series whose labels are read only if the caller does not know them.
+/// Tests the decoder's fast path, which hashes the label bytes of a series without parsing them.
+///
+/// The decoder assumes that those bytes contain only labels, and `confirmLabels` checks that assumption later.
 @Suite struct AssumedLabelsTests {
     private static let time: Int64 = 1_700_000_000_000
     private static let seed = TenantSeed(.anonymous)
@@ -159,7 +161,7 @@ import Testing
         return series
     }
 
-    /// All that a distributor uses, as text.
+    /// Returns the number of exemplars, and the key and the float samples of each row, as lines of text.
     private static func content(of series: borrowing DecodedSeries) -> [String] {
         var lines = ["\(series.exemplarCount) exemplars"]
         for row in series.rows.indices {

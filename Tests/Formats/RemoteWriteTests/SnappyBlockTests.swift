@@ -73,7 +73,7 @@ import Testing
             Self.decompress(bomb, into: &buffer)
                 == .tooLarge(declared: Int(UInt32.max), limit: 1 << 20)
         )
-        // Within the limit, but more than any block of this length can hold.
+        // This declared size is within the limit, but no block of four bytes can decompress to so much.
         #expect(
             Self.decompress([0x80, 0x80, 0x10, 0], into: &buffer)
                 == .implausibleSize(declared: 1 << 18, compressed: 4)

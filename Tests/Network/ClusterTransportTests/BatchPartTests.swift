@@ -58,7 +58,9 @@ import Testing
         return batch
     }
 
-    /// Refuses items with an odd timestamp or name, in order, and reports rows without a key as unknown.
+    /// Simulates an ingester that refuses some items of the batch, and reports rows without a key as unknown.
+    ///
+    /// It refuses samples and exemplars whose timestamp is odd, and metadata whose name ends in an odd number.
     private static func answer(to batch: WriteBatch) -> WriteAnswer {
         var answer = WriteAnswer()
         var number: UInt32 = 0

@@ -78,7 +78,9 @@ import Testing
         }
     }
 
-    /// The series of each query; a message with series has the form of a write request.
+    /// Returns the series of each query in a remote-read response.
+    ///
+    /// The result of each query is encoded like a remote-write request, so it is decoded as one.
     private static func results(_ body: [UInt8]) throws -> [[String]] {
         var message = ReusableBuffer()
         try body.withUnsafeBytes {

@@ -73,7 +73,8 @@ import Testing
         let fake = FakeServer()
         fake.maximumLength = 3_600_000
         try await checkReading(fake)
-        // 32 parts of 45 minutes, and a few refusals.
+        // The server refuses the first few requests as too long. The reader then reads the day in 32 requests of 45
+        // minutes each.
         #expect(fake.readCount < 40)
     }
 

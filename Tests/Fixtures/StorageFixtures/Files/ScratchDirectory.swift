@@ -71,7 +71,7 @@ extension FileLog {
 let recordSize =
     LogRecordEncoder.cutFinished(tenant: .anonymous, id: 0).count + RecordFrame.headerSize
 
-/// A number that threads count up.
+/// A counter that several threads can increment.
 final class Counter: Sendable {
     private let count = Mutex(0)
 

@@ -12,7 +12,7 @@ import Testing
 
     @Test(
         arguments: [
-            // Calls wait for the first attempt, and for the first one after a loss.
+            // All calls wait for the first attempt to connect, and for the first attempt after a connection is lost.
             ([], "wait", "wait"), ([.connected], "use", "use"),
             ([.connected, .lost], "wait", "wait"),
             // After a failed attempt, a call waits only if it has asked to.

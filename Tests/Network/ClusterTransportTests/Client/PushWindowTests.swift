@@ -150,7 +150,8 @@ import Testing
         #expect(!isRefused(after: 10))
         let trial = admit("b", to: &window, after: .seconds(10))
         #expect(isRefused(after: 10))
-        // A caller that goes away says nothing about the peer.
+        // The caller cancels the trial write. That does not show whether the peer has recovered, so the window still
+        // admits only one write at a time.
         _ = window.finish(trial)
         let second = admit("c", to: &window, after: .seconds(10))
         #expect(isRefused(after: 10))

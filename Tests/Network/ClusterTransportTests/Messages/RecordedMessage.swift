@@ -41,7 +41,7 @@ struct RecordedMessage: Sendable, CustomTestStringConvertible {
         self.init(name, ListMessage(items)) { $0.items == items }
     }
 
-    /// One of every kind, and of every form that a kind has.
+    /// An example of every message type, and of every variant of each type.
     static let all: [RecordedMessage] =
         batches + replies + failures + requests + replicaReads + [
             RecordedMessage(

@@ -100,7 +100,8 @@ import Testing
             ([], "app.localhost:9009", true), ([], "10.1.2.3:9009", true),
             // A name without a dot, like that of a container in the same network, and the name of this machine.
             ([], "engram:9009", true), ([], "Box.example.org:9009", true),
-            // A proxy passes on its own host name and port, and that port differs from the server's.
+            // A request through a proxy has the proxy's port in `Host`, so a `Host` without the server's port is
+            // allowed.
             ([], "metrics.example", true), ([], "metrics.example:8080", true),
             ([], "evil.example:9009", false), ([], "evil.example.:9009", false),
             (["metrics.example"], "metrics.example:9009", true),

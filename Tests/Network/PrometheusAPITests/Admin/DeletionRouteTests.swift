@@ -29,7 +29,7 @@ enum TemporaryStore {
 @Suite struct DeletionRouteTests {
     private static let path = "/prometheus/api/v1/admin/tsdb/delete_series"
 
-    /// Runs the body with a client of a node that has one series of each of two tenants.
+    /// Runs the body with a client of a node on which the tenants `a` and `b` have one series each.
     private func serve(_ body: @Sendable @escaping (Client) async throws -> Void) async throws {
         try await TemporaryStore.with { store in
             var parts = TestNode().parts()

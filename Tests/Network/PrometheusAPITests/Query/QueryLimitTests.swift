@@ -128,7 +128,7 @@ import Testing
         ("query?query=up%20%2B%20down", [:], 422), ("labels?match[]=down", [:], 422),
         ("series?match[]=up", [:], 422), ("labels?match[]=up", [:], 200),
         ("label/job/values?match[]=up", [:], 422),
-        // The rule for range queries only slows them down, which has no effect while no other query runs.
+        // A range query matches `rules[3]` below, whose action is `.slow`, so the query is not refused.
         ("query_range?query=up&start=1699990000&end=1700000000&step=10", [:], 200),
     ])
     func `queries are refused by kind, text, client and panel`(

@@ -15,7 +15,9 @@ import Testing
 @Suite struct AbsentSeriesTests {
     enum Cause: CaseIterable { case restart, expiry, dropped }
 
-    /// Some days of a counter; `value` gets the minutes relative to the end.
+    /// Returns a counter with a sample every five minutes in the `days` days up to ``MeshNode/end``.
+    ///
+    /// - Parameter value: Gets the minutes relative to that end, which are 0 or negative; nil leaves the sample out.
     private func series(
         _ labels: Labels,
         days: Int64 = 4,
@@ -66,8 +68,8 @@ import Testing
             [Recording.ofMesh[0], objective.indicator.recording],
             alsoIn: recorded
         )
-        // If an expired counter returns with at least its old value, the reset is invisible. The samples are the same
-        // as those of a dropped series with `new - old` new failures.
+        // An expired counter starts again from 0. If it returns with at least its old value, that reset is invisible:
+        // the counter seems to have kept running while its samples were dropped, and to have grown by `new - old`.
         let isHidden = cause == .expiry && new >= old
         let expected = 2 * (isHidden ? new - old : new)
         for target in [node, recorded] {
@@ -173,8 +175,8 @@ import Testing
 
     /// What a deletion has removed before the failure series appears.
     ///
-    /// In the first three cases, the failures had already been counted in the deleted samples. In the others, they are
-    /// new.
+    /// In the first three cases, the deleted samples already included the failures that the series appears with. In the
+    /// other cases, those failures are new.
     enum Deleted: CaseIterable {
         case series, pod, seriesAfterRestart, seriesBeforeRestart, otherSeries, earlierPods
     }
@@ -218,7 +220,7 @@ import Testing
         }
     }
 
-    /// The deleted time is from minute -3000 to -100.
+    /// The deletion covers the time from 3000 to 100 minutes before ``MeshNode/end``.
     @Test(arguments: [0, 2, 900] as [Double], [nil, -2000, -80] as [Int64?])
     func `a counter that grew in a deleted time is new only after a later restart`(
         valueBefore: Double,
@@ -342,8 +344,8 @@ import Testing
 
     /// Samples are imported for a past day, after that day's samples of the pod `short` have expired.
     ///
-    /// With a reach of 10 days, that day lies before the recorded time. With 400 days, the day was recorded before the
-    /// expiry, from more samples than exist after the import.
+    /// `reach` is the number of past days that the recording covers. With 10, the day of the import was never recorded.
+    /// With 400, that day was recorded while the samples of `short` still existed.
     @Test(arguments: [(20, 10), (40, 10), (20, 400)] as [(Int64, Int64)], ["503", "500"])
     func `an import before the cutoff of other series brings a warning where its series returns`(
         past: (days: Int64, reach: Int64),

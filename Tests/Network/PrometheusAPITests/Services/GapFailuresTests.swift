@@ -113,9 +113,9 @@ import Testing
 
     /// A job runs for five minutes in each quarter of an hour, and one in ten of its requests is retried once.
     ///
-    /// The job ends up to 10 s after its last scrape, and the destination reports those last requests in two scrapes.
-    /// Proxies are compared per time interval, and the job ends in the middle of an interval. So the last requests are
-    /// too few to be taken for those of a caller that is not scraped.
+    /// The job ends up to 10 s after its last scrape, so only the destination reports its last requests, spread over
+    /// two scrapes. Engram compares the counts of the two proxies per five-minute interval, and the job ends in the
+    /// middle of one. The destination's excess is thus a small part of that interval's count, and Engram ignores it.
     @Test(arguments: Effort.seeds(0..<8 as Range<UInt64>))
     func `the retries just after the last scrape of a job do not count`(seed: UInt64) async throws {
         var random = SeededGenerator(seed: seed)

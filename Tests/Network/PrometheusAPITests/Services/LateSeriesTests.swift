@@ -78,8 +78,8 @@ import Traffic
             )
         )
         let budget = try await node.budget(of: objective, isLive: true)
-        // If counting does not wait, each counter counts up to its own last sample. If the good series is a bucket, the
-        // total never counts beyond the bucket's last sample, whatever the delay.
+        // If `waits` is true, both counters are counted only up to the last sample of the late one. Otherwise each is
+        // counted up to its own last sample. The total waits for a late histogram bucket however long the delay is.
         let waits = delay <= 300 || !input.le.isEmpty
         let all = 10 * (7200 - (waits || input.late == "all" ? delay : 0))
         let good = 9 * (7200 - (waits || input.late == "good" ? delay : 0))
@@ -119,7 +119,8 @@ import Traffic
         if Bool.random(using: &random) { _ = await node.node.ingester.flushAll() }
         let objective = try MeshNode.objective("total: all, \(kind): part, period: 12h")
         let budget = try await node.budget(of: objective, isLive: true)
-        // A late counter of bad events cannot make good events look bad, so the total does not wait for it.
+        // If the counter of good events is late, its missing events would count as bad, so the total waits for it. A
+        // late counter of bad events causes no false failures, so the total does not wait for that counter.
         let waits = kind == "good" && delay <= (layout.value.isEmpty ? 300 : 60)
         let (all, part) = (10 * (7200 - (waits ? delay : 0)), 5 * (7200 - delay))
         #expect(budget["events"]?.number == all, "\(delay) s")
@@ -154,7 +155,9 @@ import Traffic
         #expect(!budget.text(of: "warnings").contains("late"))
     }
 
-    /// The good counter of the second series ends at `end`, perhaps before its first sample.
+    /// There is an idle and a busy pair of counters, and the good counter of the busy pair stops at `drop.end`.
+    ///
+    /// If `drop.end` is -9000, that counter has no samples at all.
     @Test(
         arguments: ["handler", "instance"],
         [(end: -9000.0, hasMarker: false), (-6000, false), (-6000, true), (-600, true)]

@@ -11,7 +11,7 @@ import Testing
 @Suite struct MissingCounterTests {
     private typealias Input = ServiceReportTests
 
-    /// What precedes the end of a counter.
+    /// What happens at the first scrape that lacks the counter.
     enum Ending: CaseIterable {
         case nothing, marker, failedScrape, restart
     }

@@ -37,8 +37,8 @@ import Testing
             (["response_code": "200"], 100), (["response_code": "503"], 3),
             (["__name__": buckets, "le": "10"], 90), (["__name__": buckets, "le": "+Inf"], 100),
         ]
-        // An idle pod has samples throughout the period. So a removal causes no warning about a gap, and only a warning
-        // about the removal itself can reveal it.
+        // This idle pod has samples throughout the period, so removing the series of `web-1` leaves no gap to warn
+        // about. Only a warning about the removal itself can then reveal the loss.
         let idle = rates.dropFirst().map { labels, _ in
             var series = ServiceReportTests.series(
                 labels.setting("pod", to: "idle").setting("response_code", to: "404")

@@ -83,8 +83,8 @@ import Testing
         }
         try await node.record(alsoIn: MeshNode())
         let report = try await node.report(hours: 80)
-        // When the count switches to the other proxy, the requests of the first interval look like a difference in
-        // scrape times. So one scrape is missing from the count.
+        // In the first interval of the caller's pause, different scrape times could explain the extra requests that the
+        // destination reports, so Engram ignores them. The count therefore lacks the requests of one scrape.
         let (truth, oneScrape) = (150_900.0, 300.0)
         #expect(report.row("cart")?.counts[0]?.rounded() == truth - oneScrape)
         #expect(

@@ -91,7 +91,9 @@ import Traffic
         )
     }
 
-    /// All requests are fast; a release lacks the bucket of 10 ms, and is rolled back after some seconds.
+    /// All requests are fast, and a new release runs for `seconds` before it is rolled back.
+    ///
+    /// If `isGone` is true, the histogram of that release lacks the 10 ms bucket.
     @Test(arguments: [60.0, 600, 1500], [false, true])
     func `a bucket that is gone for a while makes no request slow`(
         seconds: Double,

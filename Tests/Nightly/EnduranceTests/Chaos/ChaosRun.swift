@@ -160,8 +160,8 @@ final class ChaosRun {
         try emptied.loseDisk()
         try emptied.start()
         hang(cluster.ingesters[2])
-        // The cluster tolerates only one missing ingester, and `emptied` counts as missing until its log gap has
-        // closed.
+        // The cluster tolerates only one missing ingester. `emptied` counts as missing until the other ingesters have
+        // stored their copies of the samples that it lost, so wait for that before the next fault.
         try eventually(within: 120, "a closed gap in \(emptied.log)", every: 0.2) {
             try emptied.metric("engram_ingester_log_gap") == 0
         }
