@@ -189,7 +189,7 @@ import Testing
                 .flushEverything,
             ]
         )
-        // Being forgotten again during the flush does not start a second flush.
+        // If the ingester's row disappears from the ring again during the flush, no second flush starts.
         _ = life.handle(.forgotten, at: 7)
         let again = life.handle(.registered(row, others: []), at: 8)
         #expect(again == [.heartbeat(life.member)])

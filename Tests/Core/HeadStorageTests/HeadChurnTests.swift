@@ -16,8 +16,8 @@ import Testing
             #expect(head.head.seriesCount == 0)
             if run == 0 { try head.restoreCopy() }
         }
-        // The series removed before and after the restore must be added up: neither count alone is high enough to
-        // rebuild the label index.
+        // The head must keep its count of removed series across the restore. The 700 removals of one run are too few to
+        // trigger a rebuild of the label index, but the 1400 of both runs are enough.
         #expect(head.head.labelGeneration == 1)
     }
 

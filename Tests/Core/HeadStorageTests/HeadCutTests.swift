@@ -80,7 +80,7 @@ import Testing
         let windows = head.cutWindows(1)
         #expect(windows.count == 12)
         let expected = windows.map { head.cutSeries(1, window: $0, slice: 0..<20) }
-        // Mostly from the newest to the oldest, as a flush does.
+        // Read the windows mostly from the newest to the oldest, which is the order that a flush uses.
         for place in [11, 10, 10, 9, 7, 4, 5, 3, 0, 11, 0] {
             for slice in [0..<7, 7..<20] {
                 var position = CutPosition(slice)

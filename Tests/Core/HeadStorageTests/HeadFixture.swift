@@ -84,7 +84,7 @@ final class TestHead {
         )
     }
 
-    /// Selects series, and checks that searching and packing them gives the same chunks.
+    /// Returns the result of `select`, and checks that `search` followed by `pack` gives the same chunks.
     func select(_ matchers: [LabelMatcher], _ range: TimeRange) -> [HeadSeries] {
         let selected = head.select(matchers, range)
         var search = head.search(matchers, range)

@@ -95,7 +95,8 @@ import Testing
         #expect(isIntroduced(0))
         head.head.markIntroduced(series, in: 1)
         #expect(!isIntroduced(0))
-        // A new series that reuses the number of a removed series is not yet introduced in any segment.
+        // Remove the series, and create a new one that reuses its number. The new series must not inherit the mark
+        // which says that log segment 1 contains its definition.
         #expect(!head.beginCut(id: 1, before: 0))
         _ = try head.add(500, 1, to: up)
         #expect(head.beginCut(id: 1, before: 1000))

@@ -19,7 +19,8 @@ import Testing
         for step in 0..<Int64(600) {
             let time =
                 step / 4 - .random(in: 0...(Bool.random(using: &random) ? 1 : 30), using: &random)
-            // 2 is a float with a start timestamp, and 3 a histogram.
+            // The value also selects the kind of sample: 0 and 1 are plain floats, 2 is a float with a start timestamp,
+            // and 3 is a histogram.
             let value = Double(Int.random(in: 0...Int(1 + seed % 3), using: &random))
             var histogram = Histogram()
             histogram.sum = value

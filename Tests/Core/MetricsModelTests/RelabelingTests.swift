@@ -156,9 +156,10 @@ import Testing
         #expect(try Self.apply([], dropping: ["a"], to: labels) == labels)
     }
 
-    /// The oversized value must stay in the result, even if its label is to be dropped.
+    /// Relabelling stops as soon as a rule produces a value longer than 64 KiB.
     ///
-    /// Relabelling stopped before the later rules, so the series has to be refused because of that value.
+    /// The remaining rules are then skipped, so the series must not be stored. The oversized value is what gets the
+    /// series refused, so it must stay in the result even if its label is listed in `dropped`.
     @Test(arguments: [[], ["a"]])
     func `values that grow without end stop growing`(dropped: [String]) throws {
         let doubling = Self.rule {

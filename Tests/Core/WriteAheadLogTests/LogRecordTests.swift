@@ -117,7 +117,7 @@ import Testing
             }
             return encoder.finish(tenant: .anonymous).count
         }
-        // The buckets of histograms, counters, and floats of full precision.
+        // The three cases imitate histogram bucket counts, counter values, and floats that need full precision.
         #expect(size { Double($0 / 10 * 50_000) } <= 2000 + 40)
         #expect(size { Double($0 * 7919 % 65_536) } <= 7000 + 40)
         #expect(size { _ in 0.1 } <= 17_000 + 40)

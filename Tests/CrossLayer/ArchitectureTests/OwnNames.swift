@@ -58,7 +58,7 @@ enum OwnNames {
         "QueryClient/ServerResponse.swift",
         "Commands/Moving/ImportCommand.swift",
         "QueryClient/Query.swift", "QueryClient/RuleServer.swift", "QueryClient/SeriesServer.swift",
-        // Names of blocks, and versions that are made of them.
+        // IDs of Prometheus blocks, and the version strings that an import builds from those IDs.
         "PrometheusBlocks/Writing/ULID.swift", "Importing/Source/ImportSource.swift",
         // Labels of alerts, which are only shown.
         "Commands/Status/StatusCommand+Lists.swift",

@@ -45,7 +45,8 @@ import Testing
     }
 
     private static func violations(in file: SourceTree.File) -> [Substring] {
-        // String literals, the time of the database in SQL, and the methods of other clocks.
+        // Ignore string literals, the interpolation that puts the database's time into SQL, and declarations of `sleep`
+        // in test clocks.
         let harmless = /"(?:[^"\\]|\\.)*"|\\\(\.now\)|func sleep/
         return file.lines(with: words).filter { line in
             words.contains(where: String(line).replacing(harmless, with: "").hasBytes)

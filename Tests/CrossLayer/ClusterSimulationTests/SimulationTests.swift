@@ -8,7 +8,9 @@ import Testing
     /// The seeds for simulations with rules; there are only a few, because each takes seconds.
     static let ruleSeeds: [UInt64] = Effort.quick([3], thorough: [1, 3, 26])
 
-    /// The settings in which the named seeds below expose their bugs.
+    /// The default settings without the fault in which the database refuses blocks.
+    ///
+    /// Some regression tests below have a fixed seed that reproduces its bug with these settings.
     private static var withAcceptedBlocks: SimulationSettings {
         var settings = SimulationSettings()
         settings.faults.remove(.refusedBlocks)

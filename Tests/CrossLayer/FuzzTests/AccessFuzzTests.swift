@@ -25,7 +25,7 @@ import Testing
                 presenting: String(decoding: bytes, as: UTF8.self),
                 at: 0
             )
-            // Damage can also replace a token by another one.
+            // A mutation may happen to yield one of the valid tokens. Any other input must be refused.
             #expect(caller == nil || corpus.contains(bytes))
             return caller != nil
         }

@@ -95,7 +95,7 @@ struct FuzzSegment {
         return offsets.lastIndex { $0 <= offset }
     }
 
-    /// The result of reading some bytes through a small window.
+    /// Returns the records in `bytes`, and checks that reading through a small buffer gives the same result.
     static func read(_ bytes: [UInt8]) -> [LogRecord] {
         var records: [LogRecord] = []
         let report = bytes.withUnsafeBytes { bytes in
@@ -110,11 +110,11 @@ struct FuzzSegment {
     /// Compares the records that are read from damaged bytes with the written ones.
     func check(_ damaged: [UInt8]) {
         let found = Self.read(damaged)
-        // Nothing is invented …
+        // The reader must not return a record that was never written.
         for record in found where !expected.contains(record) {
             Issue.record("a record was invented, of \(record.tenant)")
         }
-        // … and frames that are whole, with the header before them, are found.
+        // If the header is intact, the reader must return every record before the first damaged frame.
         guard damaged.starts(with: bytes.prefix(SegmentHeader.size)) else { return }
         var end = SegmentHeader.size
         var whole = 0

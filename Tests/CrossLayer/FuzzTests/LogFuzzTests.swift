@@ -69,7 +69,8 @@ import Testing
             guard !headerHit else { return true }
             let found = FuzzSegment.read(bytes)
             let kept = segment.expected.indices.filter { !hit.contains($0) }
-            // Records that were hit are not required to be missing, because a second change may have undone the first.
+            // Every untouched record must be found. A record in `hit` may be found too, because a second change to its
+            // bytes may have undone the first.
             let missing = kept.filter { !found.contains(segment.expected[$0]) }
             #expect(missing.isEmpty, "records \(missing) were not damaged")
             #expect(found.allSatisfy { segment.expected.contains($0) }, "a record was invented")

@@ -34,7 +34,7 @@ import Testing
             var frames = ReadFrames()
             frames.append(bytes)
             do {
-                // Five zeros are an empty message with its checksum.
+                // Damage may produce an empty message, because five zero bytes are a valid frame: length 0, checksum 0.
                 while let next = try frames.next() { #expect(next == message || next.isEmpty) }
                 try frames.finish()
                 return true

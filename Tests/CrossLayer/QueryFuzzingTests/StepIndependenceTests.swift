@@ -70,7 +70,10 @@ import Testing
         )
     }
 
-    /// Returns three copies of each series, each with a random first sample and scaled so that sums are not exact.
+    /// Returns three copies of each series.
+    ///
+    /// Each copy omits a random number of leading samples. Its values are multiplied by a random factor, so that sums
+    /// have rounding errors.
     private static func series(
         _ data: DataSet,
         _ random: inout SeededGenerator

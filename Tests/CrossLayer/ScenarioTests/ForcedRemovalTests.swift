@@ -6,7 +6,7 @@ import Testing
 
 /// An operator removes dead ingesters whose samples are not in blocks yet.
 @Suite struct ForcedRemovalTests {
-    /// Queriers poll the ring and the losses at different times, so the removal is tried at several moments.
+    /// Queriers poll the ring and the list of data losses at different times, so `delay` varies the time of removal.
     @Test(arguments: 0..<5 as Range<Int64>)
     func `no query lacks their samples without a warning`(delay: Int64) throws {
         try Scenario.play { scenario in

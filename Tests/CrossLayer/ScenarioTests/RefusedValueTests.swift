@@ -23,7 +23,8 @@ import Testing
             machine.crash()
             machine.start()
             try scenario.waitUntilReady()
-            // Samples in blocks take precedence over those in the memory of the other ingesters.
+            // A graceful restart flushes the ingester. If it had kept a refused value, queries would now return that
+            // value, because samples in blocks take precedence over those in the memory of the other ingesters.
             try scenario.restart(machine)
             try scenario.expectAllSamples()
             #expect(scenario.flush())

@@ -49,7 +49,8 @@ import Testing
             scenario.queryOften(for: 60)
             #expect(scenario.cluster.figures[.lossWarning] > 0)
 
-            // Another restart of the database begins a new term, which must not list the newcomers as unchecked again.
+            // Another restart of the database begins a new term. The loss is already reported, so the database must not
+            // list the newcomers again among the ingesters that have yet to check for lost blocks.
             scenario.database.stopServer()
             scenario.database.startServer(clockError: 0)
             scenario.wait(5)

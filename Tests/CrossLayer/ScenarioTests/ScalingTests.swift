@@ -110,7 +110,7 @@ import Testing
             scenario.wait(400)
             #expect(scenario.flush())
             scenario.wait(30)
-            // Each answer is compared with the acknowledged samples.
+            // The write must fail for now. `scenario.query` also checks each result against the acknowledged samples.
             #expect(!write())
             #expect(scenario.query(as: quiet) == [true, true])
             scenario.wait(retryDelay)

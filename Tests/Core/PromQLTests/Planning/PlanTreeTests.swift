@@ -82,7 +82,8 @@ import Testing
         ("sort(metric)", .materialised), ("minute(metric)", .streamed),
         ("scalar(metric)", .scalar), ("time() + 1", .scalar), ("1 + 1", .constant),
         ("\"text\"", .constant),
-        // Without their names, elements of several metrics may become equal.
+        // An operation that drops the metric name is materialised if its input may have several metrics, because two
+        // elements may then end up with the same labels.
         ("rate({job=\"a\"}[1m])", .materialised), ("last_over_time({job=\"a\"}[1m])", .streamed),
         ("{job=\"a\"} > 1", .streamed), ("-({job=\"a\"} > 1)", .materialised),
         ("abs(-{job=\"a\"})", .streamed), ("{job=\"a\"} </ 1", .streamed),

@@ -48,7 +48,7 @@ struct TestClient {
         store = S3Client(url, settings, session: session)
     }
 
-    /// Reads as a query does.
+    /// Reads a byte range of an object on behalf of a tenant, as a query does.
     @discardableResult
     func read(_ key: String = "key", _ range: Range<Int> = 0..<4) async throws -> [UInt8] {
         try await store.read(key, range: range, for: tenant("a"))
