@@ -65,7 +65,7 @@ import Testing
         try await write(fixture, [start + window])
         fixture.clock.setWallClock(start + 2 * window + Fixture.flushDelay)
         #expect(await fixture.ingester.flushDue().samples == 1)
-        // Idle for two windows: the series leaves memory, and with it the head.
+        // The tenant's only series is removed from memory after two idle windows. The empty head is then removed too.
         fixture.clock.advance(by: .milliseconds(4 * window))
         _ = await fixture.ingester.flushDue()
         #expect(fixture.ingester.heads.existing(tenant) == nil)

@@ -172,7 +172,7 @@ import Testing
             do {
                 _ = try await querier.query(QueryRequest(text, at: start, to: end, step: step))
             } catch QueryError.evaluation(.tooManySamples) {
-                // A subquery over the whole range of time.
+                // Only the subquery may exceed the sample limit, and only if the query spans all timestamps.
                 #expect(text.contains("[10m:1m]") && start == .min && end == .max)
             }
         }

@@ -147,9 +147,9 @@ import Testing
         var state = GroupState()
         var settings = RulingSettings()
         var options = EvaluationOptions()
-        /// Reads in place of the tenant.
+        /// If set, the rules run their queries on this evaluator instead of `tenant`.
         var reader: (any ExpressionEvaluator)?
-        /// Writes in place of the tenant.
+        /// If set, the rules write their samples to this writer instead of `tenant`.
         var writer: (any SampleWriter)?
 
         var alerts: [Alert] { state.rules.flatMap(\.alerts.active) }

@@ -113,7 +113,8 @@ import Testing
         _ = queue.note(newestSent: now, in: &state, of: key, at: now)
         #expect(state.arrival?.newest == now + 5000)
 
-        // An ingester reports the wrong time until it gets another sample.
+        // An ingester keeps reporting tomorrow's timestamp until it gets another sample. The queue drops that
+        // timestamp, and the saved one too.
         _ = queue.note(newestSent: tomorrow, in: &state, of: key, at: now)
         #expect(state.arrival == nil)
     }

@@ -12,7 +12,8 @@ import Testing
     @Test func `the same files are refused, with the same reasons`() throws {
         let cases = try References.cases("rulefiles.jsonl", Case.self)
         #expect(cases.count > 70)
-        // We also read what Mimir and Thanos add, and all documents of a file.
+        // These cases are skipped. Unlike Prometheus, Engram accepts the fields that Mimir and Thanos add, and reads
+        // all YAML documents of a file.
         let differing = ["source-tenants", "namespace", "partial-response", "second-document"]
         for one in cases where !differing.contains(one.id) {
             var problems: [RuleProblem] = []

@@ -38,7 +38,7 @@ import Testing
             for step in story.steps {
                 let notifications = try await restarted.take(step)
                 if step.do == "restart" { try restarted.restoreFromStore() }
-                // Both get the same rules, except for the name of their group.
+                // A "load" step only renames the group. `untouched` skips the step, and so keeps the old name.
                 if step.do == "load" { continue }
                 #expect(try await untouched.take(step) == notifications, "\(story.id), \(step.at)")
             }

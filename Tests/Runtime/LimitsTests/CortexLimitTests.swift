@@ -23,7 +23,7 @@ import Testing
         return (overrides.limits["a"], overrides.warnings.map(\.description))
     }
 
-    /// The names in the references of Cortex 1.21 and Mimir 3.
+    /// The names of the limits in the configuration references of Cortex 1.21 and Mimir 3.
     private static let names = """
         accept_ha_samples accept_mixed_ha_samples active_series_additional_custom_trackers
         active_series_custom_trackers active_series_limit_response_code active_series_results_max_size_bytes

@@ -100,7 +100,7 @@ import Testing
         #expect(rejection.rules[1].panel == "7")
         #expect(rejection.rules[1].ages == .init(second: 3_600_000))
         #expect(rejection.rules[1].step == .init(first: 10_000, second: 90_000))
-        // What is shown is accepted again, and means the same.
+        // Printing the overrides as YAML and parsing that text must give the same limits.
         #expect(try TenantOverridesTests.read(overrides.yaml()).limits == overrides.limits)
     }
 
@@ -147,7 +147,7 @@ import Testing
         #expect(rules[1].modulus == .max)
         #expect(rules[1].regex == "(.*)" && rules[1].separator == ";")
         #expect(rules[2].regex.isEmpty)
-        // What is shown is accepted again, and means the same.
+        // Printing the overrides as YAML and parsing that text must give the same limits.
         #expect(try TenantOverridesTests.read(overrides.yaml()).limits == overrides.limits)
     }
 

@@ -54,7 +54,7 @@ import Testing
         let begun = [
             queue.begin(a, atMost: 3), queue.begin(b, atMost: 1), queue.begin(b, atMost: 1),
         ]
-        // The tenant `a` has work that waits.
+        // The tenant `a` is below its limit of 3, but is refused because "a3" is still waiting.
         #expect(begun == [false, true, false])
     }
 

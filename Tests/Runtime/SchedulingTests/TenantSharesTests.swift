@@ -20,7 +20,7 @@ import Testing
             ([500, 500], [.share(500), .share(500)]), ([520, 490], [.share(510), nil]),
             // Tenants that use little leave their share to the others.
             ([600, 390, 5, 5], [.share(600), nil, nil, nil]),
-            // The reserve is for tenants that use less than their share, and it is limited too.
+            // A tenant within its share may push the total above the limit, but by at most 25 %.
             ([1000, 249], [.share(751), nil]), ([1000, 250], [.share(750), .crowded]),
         ] as [([Int], [TenantShares.Refusal?])]
     )

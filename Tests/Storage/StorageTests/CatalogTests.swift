@@ -121,7 +121,7 @@ import Testing
             settings.isMainWriter = true
             for number in 0..<6 as Range<UInt64> {
                 try await store.publish(block(number, TimeRange(start: 0, end: 1000)))
-                // Copies the log into the file and empties it.
+                // Closing a main writer copies the write-ahead log into the database file, and truncates the log.
                 try await EmbeddedStore(path: path, settings: settings).close()
                 #expect(try await numbers(store) == Array(0...number))
             }

@@ -80,7 +80,8 @@ import Testing
             try await store.record(loss(10, 30))
             let first = try await store.unacknowledgedLosses()[0]
             #expect(try await store.acknowledge(loss: first.number))
-            // `copy` stands for a later loss whose row the database has lost in a failover.
+            // `copy` simulates a second data loss that was recorded after `first`, and so has a higher number. Its row
+            // has disappeared in a database failover, so it is recorded again.
             var copy = loss(12, 25)
             copy.number = first.number + 1
             for known in [first, copy, copy] { try await store.record(known) }

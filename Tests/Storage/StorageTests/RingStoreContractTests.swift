@@ -281,8 +281,9 @@ import Testing
             try await store.heartbeat(member)
             #expect(try await store.register(self.member()).deletionsSeen == nil)
 
-            // The deletion `waiting` is still pending when the member leaves. It and all later deletions count as
-            // missed, because it may be processed by others that do not know that the member has returned.
+            // The deletion `waiting` is still pending when the member leaves. Other processes may complete that
+            // deletion without knowing that the member has returned. So `waiting` and all later deletions count as
+            // missed by the member.
             member = try await store.register(self.member())
             try await store.unregister(member)
             member = try await store.register(self.member())

@@ -108,7 +108,7 @@ extension WriteBatch {
         }
     }
 
-    /// One row with its key.
+    /// Creates a batch with a single row, which includes its series key.
     init(_ tenant: TenantID, _ labels: Labels, _ samples: [(Int64, Double)]) {
         self.init(tenant, [Row(labels: labels, samples: samples)])
     }

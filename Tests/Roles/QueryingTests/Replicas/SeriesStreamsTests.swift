@@ -268,7 +268,7 @@ struct StreamingIngester: IngesterClient {
     enum End {
         case complete
         case broken
-        /// It does not answer until the caller gives up.
+        /// After the last piece, the stream stays open until the caller cancels it.
         case hanging
     }
 
@@ -277,7 +277,7 @@ struct StreamingIngester: IngesterClient {
     var end = End.complete
     /// Records each piece before it is sent.
     var log = CallList()
-    /// After this number of pieces it waits until the gate opens.
+    /// The number of pieces after which the ingester pauses until the test adds "open" to `gate`.
     var waitsAfter: Int?
     var gate = CallList()
 

@@ -128,8 +128,8 @@ import Testing
         for count in 1...3 {
             var part = Self.result([:])
             part.infos = count < 3 ? [info(count)] : []
-            // The part was evaluated together with steps outside the query. That can change only the numbers in this
-            // info, so the info still counts as certain.
+            // The part was evaluated together with steps outside the query. That would make other infos uncertain, but
+            // `hasCertainInfos` ignores infos that contain step-dependent numbers, like this one.
             part.evaluated = -5...5
             joined.add(part, within: 1...5)
         }
@@ -159,7 +159,7 @@ import Testing
         #expect(charge(ingesters: 101) - charge(ingesters: 1) == 800)
     }
 
-    /// - Parameter times: By the name of the series.
+    /// - Parameter times: The timestamps of each series, keyed by its metric name.
     private static func result(_ times: [String: [Int64]]) -> PartialResult {
         PartialResult(
             series: times.sorted { $0.key < $1.key }.map { name, times in

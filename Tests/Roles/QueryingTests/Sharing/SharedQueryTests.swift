@@ -185,7 +185,8 @@ import Testing
         )
         for number in 0..<Effort.quick(120, thorough: 400) {
             let isInstant = number % 2 == 0
-            // With millions of steps in a subquery, the load of the machine decides whether a query times out.
+            // Replaces subquery steps that are given in milliseconds with 17 s. Otherwise a subquery could have
+            // millions of steps, and might time out on a busy machine.
             var text = generator.query(isInstant: isInstant).text
                 .replacing(/:[0-9]+ms\]/, with: ":17s]")
             let operation = ["sum", "avg", "min", "max", "count", "stddev", "group"].randomElement(

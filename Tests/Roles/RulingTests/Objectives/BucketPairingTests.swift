@@ -274,7 +274,9 @@ import Testing
         #expect(counts[2] <= uncertain, "\(counts)\(description)")
     }
 
-    /// Of ten events a minute, five are in (0.25, 0.5] and five in (0.5, 1]; the last ten minutes have a bucket (0.25, 1].
+    /// Each minute, five events fall into the bucket (0.25, 0.5] and five into the bucket (0.5, 1].
+    ///
+    /// In the last ten minutes the resolution is lower, so all events fall into the single bucket (0.25, 1].
     @Test(arguments: [
         ("t", "histogram: t, at_most: 0.5"),
         (

@@ -17,7 +17,9 @@ import Testing
         return try Bench("error_ratio: '\(ratio)', period: \(period)", series)
     }
 
-    /// The target is down for one of four hours; `old` ends long before, and `busy` covers the last two hours.
+    /// The series `up` has no samples for one of the four hours that the test evaluates.
+    ///
+    /// The series `old` ends about a day before the first hour, and `busy` exists only in the last two hours.
     @Test(arguments: [
         ("absent_over_time(upW) or absent(up)", 48.0, "without samples"),
         ("max(absent_over_time(upW))", 48, "without samples"),
@@ -241,7 +243,9 @@ import Testing
         #expect(abs(reported - 2.0 / 60 / 0.001) < 0.01)
     }
 
-    /// The series `a` and `b` always exist, `rare` sometimes does, and no query excludes times on purpose.
+    /// The series `a` and `b` have a sample in each of the 48 intervals, and `rare` has one only in some.
+    ///
+    /// No query is meant to exclude intervals from the objective, so each accepted query must count all 48.
     @Test(arguments: UInt64(0)..<8)
     func `a random ratio is refused or counts every interval`(seed: UInt64) async throws {
         var queries = RandomRatios(random: SeededGenerator(seed: seed))

@@ -93,8 +93,8 @@ struct ObjectiveBench {
             options: options
         )
         #expect(state.rules.map(\.lastError).joined() == "")
-        // The ruler computes these alerts without evaluating the expressions that they show. Evaluating each expression
-        // must give the same number of alerts.
+        // The ruler computes an objective's alerts without evaluating the expressions of its alerting rules. Each
+        // expression must still return one series for each active alert of its rule.
         for (rule, own) in zip(group.rules, state.rules) where rule.kind == .alerting {
             let plain = try await tenant.evaluate(
                 rule.expression,

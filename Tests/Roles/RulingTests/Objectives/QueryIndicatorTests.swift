@@ -107,7 +107,10 @@ import Testing
         #expect(try await bench.rows(at: 60)[0].warnings.contains("PromQL computes"))
     }
 
-    /// Five jobs wait all the time; the limit is 8 at first, then unknown, and 4 for the last two intervals.
+    /// The series `waiting` is always 5, and the series `allowed` is its threshold.
+    ///
+    /// The threshold is 8 at first, then has no samples, and is 4 in the last two intervals. In the queries, `T` stands
+    /// for the threshold.
     @Test(
         arguments: [
             "max_over_time(waitingW) - T", "sum_over_time(waitingW) / 5 - T",
