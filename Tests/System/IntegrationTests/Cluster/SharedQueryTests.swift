@@ -37,7 +37,8 @@ extension IntegrationTests.SharedQueryTests {
         func parts(_ outcome: String) throws -> Double {
             try first.metric("engram_querier_shared_parts_total", where: outcome)
         }
-        // A query that explains itself is not divided.
+        // This first result may itself be shared. `SharedQueryTests` in `QueryingTests` compares shared results with
+        // undivided ones.
         let expected = try sum([("trace", "1")])
         try eventually(within: 60, "a part was delivered: \(first.log)") {
             #expect(try sum() == expected)
