@@ -22,7 +22,7 @@ struct ProxySeries {
             return [(named("requests_total"), .count(times: 1))]
                 + Self.histogram(named("request_duration_milliseconds"), durations)
         }
-        // `response_flags` is set only on the counter of closed connections.
+        // Only the counter of closed connections reports a failure in `response_flags`. The other TCP series keep "-".
         let flag = !place.response.isFailure ? "-" : place.reporter == .source ? "CONNECT" : "DENY"
         let bytes = place.response.isFailure ? [] : [("sent", 150_000.0), ("received", 42_000)]
         let policy = place.response.isFailure ? "unknown" : "mutual_tls"

@@ -18,7 +18,8 @@ import Testing
 
         /// Simulates a process that dies while it runs the work called `name`.
         ///
-        /// The work itself succeeds. The file is then reset to the content that it had while the work was running.
+        /// The work itself succeeds. Afterwards, the crash guard's `file` is reset to the content that it had while the
+        /// work was running, which is what a crash would leave behind.
         func die(during name: String) async throws {
             let left = try await start().run(name) { file.withLock { $0 } }
             file.withLock { $0 = left }

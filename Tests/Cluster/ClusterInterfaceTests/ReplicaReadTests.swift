@@ -314,7 +314,8 @@ import Testing
                 return catalog.reads.withLock { $0 }
             }
             // An ingester that has just started reports a recent flush, because it may have flushed just before a
-            // restart. So each of the four queries reads the catalog.
+            // restart. A querier does not use its cached catalog after such a report, so each of the four queries reads
+            // the catalog.
             #expect(try await reads() == 4)
             uptime.withLock { $0 = ReplicaRead.flushNoticeTime + 1 }
             #expect(try await reads() == 1)

@@ -21,7 +21,8 @@ import Testing
         return member
     }
 
-    /// The instance `a` joined at 4000 with epoch 3, restarted once, and has left.
+    /// The history of one ingester, `a`, which joined the ring at time 4000 with epoch 3, restarted once, and then
+    /// left.
     private var known = KnownIngesters(text: "")
 
     init() {

@@ -59,7 +59,8 @@ import Testing
         #expect(watch.readers(of: .anonymous).instances.count == 5)
         #expect(watch.readers(of: stuck).instances.count == 6)
         #expect(watch.readers().instances.count == 6)
-        // A deletion has to wait, because the dead ingester may return with the samples in its log.
+        // `storeSamples` is the flush that a deletion waits for. It must fail here, because the dead ingester may
+        // return with the samples that are in its log.
         await #expect(throws: IngesterError.notAcceptingReads(state: "missing: ingester-0")) {
             try await watch.storeSamples(of: .anonymous, on: store)
         }
@@ -278,7 +279,7 @@ import Testing
         #expect(!displaced.isEmpty)
         for instance in writers(earlier).union(writers(restarted)) {
             // Distributors have 225 s to learn that an ingester has left the tenant's shard. After that, the ingester
-            // treats the tenant's writes as stray.
+            // treats the tenant's writes as stray, which means that they were sent to an ingester outside the shard.
             let isStray = age > 225_000 && displaced.contains(instance)
             let expected: [TenantID] = isStray ? [.anonymous] : []
             #expect(restarted.strayTenants(among: [.anonymous], on: instance) == expected)

@@ -22,8 +22,10 @@ import Testing
         #expect(shards.writtenSize(of: .anonymous) == 6)
     }
 
-    /// If the first limits were delayed like a change, a new distributor would write to all ingesters, although queries
-    /// ask only the shard.
+    /// Writes adopt a changed shard size only after a delay, but the first size that a process reads is not a change.
+    ///
+    /// If the delay applied to the first size too, a new distributor would write to all ingesters, although queries ask
+    /// only the shard.
     @Test func `limits that are read for the first time apply at once`() {
         let isRead = Mutex(false)
         let shards = TenantShards(

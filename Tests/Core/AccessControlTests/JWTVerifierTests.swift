@@ -144,12 +144,12 @@ import Testing
         known.remember(Digest("b"), caller, until: 20, at: 0)
         #expect(known.caller(Digest("a"), at: 9) == caller)
         #expect(known.caller(Digest("a"), at: 10) == nil && known.caller(Digest("x"), at: 0) == nil)
-        // The expired entry is evicted.
+        // The cache is full, so adding `c` evicts the expired entry `a`.
         known.remember(Digest("c"), caller, until: 20, at: 10)
         #expect(
             known.caller(Digest("b"), at: 10) != nil && known.caller(Digest("c"), at: 10) != nil
         )
-        // No entry has expired, so all are evicted.
+        // The cache is full again and no entry has expired, so adding `d` evicts all earlier entries.
         known.remember(Digest("d"), caller, until: 20, at: 10)
         #expect(
             known.caller(Digest("b"), at: 10) == nil && known.caller(Digest("d"), at: 10) != nil

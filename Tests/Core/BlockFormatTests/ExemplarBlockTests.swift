@@ -125,7 +125,7 @@ import Testing
         let later = TimeRange(start: Self.start + 14_001, end: .max)
         let none = try Self.read(block.body, block.directory, [], later)
         #expect(none.found.isEmpty)
-        // Only the index was read.
+        // The only page that was read is the index of the exemplars.
         #expect(none.pages == 1)
     }
 

@@ -5,7 +5,7 @@ import Testing
 
 @testable import BlockFormat
 
-/// Blocks with histograms and start timestamps, which have version 2.
+/// Tests version 2 of the block format, which adds histograms and start timestamps.
 @Suite struct MixedBlockTests {
     /// Series with samples of any kinds.
     struct Fixture: Sendable {

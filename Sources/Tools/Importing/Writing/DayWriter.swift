@@ -24,7 +24,10 @@ struct DayWriter {
     private(set) var counts = ImportCounts()
     /// The first series that was skipped because the store already has samples of that series from another source.
     private(set) var conflict: Labels?
-    /// The first series that is skipped because it cannot be compared with unflushed samples in a stopped server's log.
+    /// The first series that was skipped because its new samples overlap a time range in ``logged``.
+    ///
+    /// A stopped server's log still holds unflushed samples of the series in that range, and the import cannot compare
+    /// its own samples with them.
     private(set) var unchecked: Labels?
     /// The first imported series whose values seem to mix the counters of several senders.
     private(set) var mixture: Labels?
@@ -176,8 +179,8 @@ struct DayWriter {
             to: known,
             from: series.replicas
         )
-        // Allow two extra samples, because a sample at the edge of a gap may be too close to a stored one to count as
-        // filling the gap.
+        // A sample at the edge of a gap may be too close to a stored sample to be in `filling`. It then looks like a
+        // sample from another source, so allow for two such samples.
         return unknown.count(in: span) - filling.count(in: span) > shared + 2
     }
 
