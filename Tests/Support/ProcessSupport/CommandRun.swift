@@ -1,9 +1,9 @@
 import TestSupport
 
-/// A run of a command of `engram`, up to its end.
+/// The result of running an `engram` command until it exits.
 package struct CommandRun: Equatable {
     package let status: Int32
-    /// The end of its output.
+    /// The last part of the command's standard output and standard error.
     package let text: String
 
     package init(status: Int32, text: String) {

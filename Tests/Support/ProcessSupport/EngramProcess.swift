@@ -149,7 +149,7 @@ package final class EngramProcess {
         }
     }
 
-    /// Gives another value to a flag that it has, from the next start on.
+    /// Changes the value of a flag that is already among the arguments; the change takes effect at the next start.
     package func set(_ flag: String, to value: String) {
         guard let index = arguments.firstIndex(of: flag) else { preconditionFailure("no \(flag)") }
         arguments[index + 1] = value

@@ -4,9 +4,9 @@ import TestSupport
 /// Repeats the condition until it is true.
 ///
 /// - Parameters:
-///   - seconds: When to give up. It is not a promise of the product, and has to suffice on a busy machine.
+///   - seconds: The timeout. It does not test the speed of the product, so it must be long enough for a busy machine.
 ///   - pause: Seconds between attempts. By default the pause grows, so that a long wait costs little CPU time.
-/// - Throws: If it is still false after the given time, or if the condition throws.
+/// - Throws: If the condition throws, or is still false after the timeout.
 package func eventually(
     within seconds: Double,
     _ what: @autoclosure () -> String,

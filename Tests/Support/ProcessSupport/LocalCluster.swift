@@ -118,7 +118,8 @@ package final class LocalCluster {
     /// Waits until distributors and queriers know that all ingesters are active, and reach them.
     package func awaitRing() throws {
         try awaitRing(Double(ingesters.count), "ACTIVE")
-        // A killed ingester stays active on the ring, and others connect to it again only after a pause.
+        // The ring state alone is not enough. A killed ingester stays active on the ring, and after its restart the
+        // other processes take a while to reconnect to it.
         for process in distributors + queriers {
             try eventually(within: 60, "connections to ingesters in \(process.log)") {
                 try process.reachesActiveIngesters()
@@ -126,7 +127,7 @@ package final class LocalCluster {
         }
     }
 
-    /// Waits until distributors and queriers know this number of ingesters in a state.
+    /// Waits until every distributor and querier sees exactly `count` ingesters in the ring state `state`.
     package func awaitRing(_ count: Double, _ state: String) throws {
         for process in distributors + queriers {
             try eventually(within: 60, "\(count) \(state) in \(process.log)") {
@@ -135,7 +136,7 @@ package final class LocalCluster {
         }
     }
 
-    /// Waits until each distributor reaches all ingesters, so that its writes fail on none.
+    /// Sends test writes to each distributor until a write succeeds without any failed replica write.
     package func awaitConnections(tenant: String) throws {
         var body = WriteRequestEncoder()
         body.add(["__name__": "probe"], timestamp: Moment.now, value: 1)

@@ -46,9 +46,10 @@ package struct QueryClient: Sendable {
         return try instant("\(selector)[\(length)ms]", at: range.upperBound)
     }
 
-    /// Any path of the API, as text.
+    /// Sends a GET request to a path of the API, and returns the response without decoding it.
     package func get(_ path: String, _ parameters: [(String, String)] = []) throws -> HTTPAnswer {
-        // The client outwaits the default query timeout, so that a slow query can be told from a server that hangs.
+        // The client's timeout is longer than the server's default query timeout. A slow query thus ends with the
+        // server's error, and the client times out only if the server hangs.
         try HTTPConnection.send(
             HTTPRequest.get(prefix + path, parameters).tenant(tenant),
             port: port,

@@ -28,7 +28,7 @@ package enum RuleTenant {
         try engram.send(.get("/prometheus/api/v1/rules").tenant(Self.name)).text
     }
 
-    /// Writes series named `m`, each with more labels.
+    /// Writes one sample for each label set in `labels`, with the metric name `m`.
     package static func write(_ labels: [[(String, String)]], to engram: EngramProcess) throws {
         var request = WriteRequestEncoder()
         for labels in labels {

@@ -60,7 +60,7 @@ package struct DataSet: Sendable {
 }
 
 extension DataSet {
-    /// Smaller data sets to try: first halves, then without one series, then with fewer samples.
+    /// Smaller data sets to try, in this order: each half of the series, all series but one, and fewer samples.
     package var reductions: [DataSet] {
         var result: [DataSet] = []
         let middle = series.count / 2

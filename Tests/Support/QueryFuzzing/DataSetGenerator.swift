@@ -22,7 +22,7 @@ package struct DataSetGenerator<Random: RandomNumberGenerator> {
     package static var start: Int64 { 600_000 }
     /// The latest possible time of a scrape.
     package static var end: Int64 { 2_700_000 }
-    /// The millisecond within a second at which no border of a window coincides with a sample.
+    /// The millisecond part to use for query times, so that no sample lies on the border of a window.
     package static var queryMillisecond: Int64 { 517 }
 
     package mutating func dataSet() -> DataSet {

@@ -39,7 +39,7 @@ extension ExpressionGenerator {
         return joined(left, " \(symbol) ", clause, right)
     }
 
-    /// Two vectors whose elements have one or several partners.
+    /// An arithmetic operation on two vectors with `group_left` or `group_right` matching.
     private mutating func matchedPair(depth: Int) -> QueryTree {
         let (symbol, isSmooth, traits) = arithmeticOperator()
         let left = operand(.vector, isSmooth: isSmooth, depth: depth)

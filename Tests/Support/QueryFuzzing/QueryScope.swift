@@ -4,7 +4,7 @@ package enum QueryScope: Sendable {
     case everything
     /// What Prometheus 2.42 supports with the same meaning as Prometheus 3.
     ///
-    /// Operations that jump, such as rounding, comparisons and ranks, are never applied to inexact values, and
-    /// no border of a window coincides with a sample of a ``DataSetGenerator``.
+    /// Discontinuous operations, such as rounding, comparisons and ranking, are never applied to inexact values. No
+    /// border of a window coincides with a sample of a ``DataSetGenerator``.
     case prometheus242
 }

@@ -6,7 +6,7 @@ package struct QueryTraits: OptionSet, Sendable, Hashable {
         self.rawValue = rawValue
     }
 
-    /// Sums or means, whose last digits depend on the order and on compensation.
+    /// Sums or means, whose last digits depend on the order of the terms and on whether compensated summation is used.
     package static let summation = QueryTraits(rawValue: 1 << 0)
     /// Functions of the mathematical library, whose last digit depends on the library.
     package static let mathLibrary = QueryTraits(rawValue: 1 << 1)
@@ -16,13 +16,15 @@ package struct QueryTraits: OptionSet, Sendable, Hashable {
     package static let ranking = QueryTraits(rawValue: 1 << 2)
     /// A rate of something that does not behave like a counter.
     package static let rateOfOther = QueryTraits(rawValue: 1 << 3)
-    /// A variance, which may be that of a single infinite value or of NaN.
+    /// `stddev` or `stdvar`, whose input may be a single infinite value or NaN.
     package static let variance = QueryTraits(rawValue: 1 << 4)
     /// A sign before a vector, which removes the name.
     package static let negation = QueryTraits(rawValue: 1 << 5)
     /// The operator `atan2`.
     package static let arcTangent = QueryTraits(rawValue: 1 << 6)
-    /// A function of a window with `@`, whose result may still change from step to step.
+    /// A range function whose result can change from step to step although `@` fixes its window.
+    ///
+    /// This applies to `predict_linear`, and to functions with a computed scalar parameter.
     package static let pinnedWindow = QueryTraits(rawValue: 1 << 7)
     /// A minimum, a maximum or a quantile.
     ///

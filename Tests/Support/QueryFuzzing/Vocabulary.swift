@@ -2,7 +2,7 @@
 ///
 /// They are those of ``DataSetGenerator``.
 enum Vocabulary {
-    /// Counters that start at high values and fall to at most half, so that extrapolation never reaches zero.
+    /// The counters, which start at high values; see ``DataSetGenerator`` for how their resets affect extrapolation.
     static let counters = ["requests_total", "irregular_total", "latency_seconds_bucket"]
     static let gauges = ["temperature", "memory_bytes", "short_lived"]
     static let oddGauge = "odd_values"

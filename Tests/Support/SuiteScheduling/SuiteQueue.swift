@@ -1,4 +1,4 @@
-/// Bounds the suites that run at once, and among them those that start clusters.
+/// Limits how many suites run at once, with a lower limit for suites that start clusters.
 actor SuiteQueue {
     private var freeSlots = 4
     private var freeClusterSlots = 2

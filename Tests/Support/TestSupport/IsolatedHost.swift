@@ -25,7 +25,7 @@ package final class IsolatedHost: Sendable {
         name = "engram-\(process)-\(number)"
         cable = "eng\(process)n\(number)"
         let net = "10.\(200 + process % 50).\(process / 50 % 250)"
-        // Four addresses for each host.
+        // Each host gets a subnet of four addresses, and the two ends of the cable use the middle two.
         outerAddress = net + ".\(number % 60 * 4 + 1)"
         address = net + ".\(number % 60 * 4 + 2)"
         try Command.run(["ip", "netns", "add", name])

@@ -6,7 +6,7 @@ package enum LoopbackPort {
     /// These ports are below those that Linux gives to clients and to servers that bind port 0.
     private static let range = 12_000..<32_000
     private static let blockSize = 100
-    /// The ports that this process has reserved and not returned yet.
+    /// The ports that this process has reserved and that ``free()`` has not handed out yet.
     private static let reserved = Mutex<Range<Int>>(0..<0)
 
     /// Returns a port that nothing listens on.

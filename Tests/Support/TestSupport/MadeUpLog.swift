@@ -90,7 +90,7 @@ package enum MadeUpLog {
             record.fixed(0.5.bitPattern)
             record.bytes += [4, 10]
             record.fixed(20.0.bitPattern)
-            // One positive span, no negative one, and the differences of the buckets.
+            // One positive span, no negative spans, and the delta-encoded bucket counts.
             record.bytes += [1, 2, 3, 0, 3, 4, 2, 3, 0]
         }
     }

@@ -90,7 +90,7 @@ package final class ManualClock: Clock, ProcessClock {
             return state.lastID
         }
         guard let id else { return }
-        // Cancellation ends the stream, too.
+        // The loop ends when `advance(by:)` finishes the stream, or when this task is cancelled.
         for await _ in ringing {}
         state.withLock { $0.sleepers[id] = nil }
         try Task.checkCancellation()

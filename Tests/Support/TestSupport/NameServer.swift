@@ -23,7 +23,7 @@ package final class NameServer: Sendable {
             answer += request[12..<end + 5]
             let host = [9] + Array("localhost".utf8) + [0]
             for port in servers {
-                // The name of the question, type SRV, class IN, no time to live.
+                // Each record begins with a pointer to the name in the question, type SRV, class IN, and a TTL of 0.
                 answer += [0xC0, 12, 0, 33, 0, 1, 0, 0, 0, 0, 0, UInt8(6 + host.count)]
                 answer += [0, 0, 0, 0, UInt8(port >> 8), UInt8(port & 0xFF)] + host
             }

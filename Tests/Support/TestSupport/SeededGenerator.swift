@@ -1,4 +1,4 @@
-/// Random numbers that a seed repeats, so that a failing case can be run again (SplitMix64).
+/// A SplitMix64 generator, which yields the same numbers for the same seed so that a failing case can be run again.
 package struct SeededGenerator: RandomNumberGenerator, Sendable {
     private var state: UInt64
 

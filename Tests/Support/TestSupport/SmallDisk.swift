@@ -1,6 +1,8 @@
 import Foundation
 
-/// A file system of its own in memory that a test can fill and make read-only; needs the right to mount.
+/// A small in-memory file system that a test can fill and make read-only.
+///
+/// Creating one requires permission to mount file systems.
 package final class SmallDisk {
     package let path: String
 

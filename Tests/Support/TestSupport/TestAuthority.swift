@@ -42,13 +42,13 @@ package final class TestAuthority: Sendable {
 
     package func file(_ name: String) -> String { path + "/" + name }
 
-    /// Issues a certificate into two files of this name.
+    /// Issues a certificate, and writes it to `<name>.pem` and its key to `<name>.key`.
     ///
     /// - Parameters:
     ///   - alternativeNames: As in `subjectAltName`, such as `IP:127.0.0.1,DNS:ingester`.
     ///   - days: How long it is valid from now on.
-    ///   - hasEnded: Whether the certificate was valid for a day long ago.
-    ///   - isOld: Whether it is valid since long ago, and ends within two days.
+    ///   - hasEnded: Whether to issue an expired certificate, which was valid for one day in 2020.
+    ///   - isOld: Whether to issue a certificate that has been valid since 2020 and expires within two days.
     package func issue(
         _ name: String,
         alternativeNames: String = "IP:127.0.0.1",
@@ -82,9 +82,9 @@ package final class TestAuthority: Sendable {
         return issued
     }
 
-    /// Only `openssl ca` lets a certificate begin in the past.
+    /// Issues a certificate that is valid from 2020 on, using `openssl ca` because only that command can backdate it.
     ///
-    /// - Parameter end: Year, month and day without separators.
+    /// - Parameter end: The expiry date, as `YYYYMMDD`.
     private func issueOld(
         _ issued: Issued,
         _ name: String,

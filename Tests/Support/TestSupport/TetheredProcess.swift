@@ -3,8 +3,8 @@ import Synchronization
 
 /// A server that a test starts, and that ends with the test process, however that ends.
 ///
-/// A shell stands between. It waits for the end of its standard input, which comes when this process dies,
-/// stops the server by its process ID, and removes the server's folder.
+/// A shell starts the server, and then waits for its own standard input to close, which happens at the latest when the
+/// test process dies. The shell then stops the server by its process ID, and removes the server's folder.
 package final class TetheredProcess: Sendable {
     /// The process ID of the server, not of the shell.
     package let processID: Int32
@@ -65,8 +65,8 @@ package final class TetheredProcess: Sendable {
 extension Process {
     /// Starts the program with no signal blocked.
     ///
-    /// Threads of Swift's pool block most signals, and a child inherits that: it could not be told to stop, nor
-    /// learn that a child of its own has ended.
+    /// Threads of Swift's pool block most signals, and a child process would inherit that signal mask. The child would
+    /// then receive neither the signal to stop nor `SIGCHLD` from its own children.
     func runWithAllSignals() throws {
         var none = sigset_t()
         var before = sigset_t()

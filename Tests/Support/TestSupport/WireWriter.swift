@@ -53,7 +53,7 @@ package struct WireWriter: Sendable {
         }
     }
 
-    /// A sample with the value 0, as clients write it: without the value.
+    /// Writes a sample with the value 0 by omitting the value field, as clients do.
     package mutating func zero(_ timestamp: Int64) {
         message(2) { sample in
             sample.tag(2, 0)
@@ -134,7 +134,7 @@ extension WireWriter {
 
 /// Writes exemplars and metadata by hand, without the types of `MetricsModel`.
 extension WireWriter {
-    /// An exemplar of a series; labels as they are.
+    /// Writes an exemplar of a series, without sorting or checking its labels.
     package mutating func exemplar(
         _ labels: [(String, String)],
         _ timestamp: Int64,

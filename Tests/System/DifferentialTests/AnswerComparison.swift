@@ -19,7 +19,7 @@ struct AnswerComparison {
         /// The two values, if a point of a series differs.
         var values: (ours: Double, theirs: Double)?
 
-        /// Whether both queries have succeeded, and differ in more than their order.
+        /// Whether both queries have succeeded, and their results differ in labels, timestamps or values.
         var isInPoints: Bool { nature != .kind && nature != .order }
     }
 
@@ -77,7 +77,8 @@ struct AnswerComparison {
         // Whether a sum is 0 or −0 depends on its first term. Dividing by that sum can thus give either +Inf or −Inf.
         if left.isInfinite, right.isInfinite { return traits.contains(.summation) }
         guard left.isFinite, right.isFinite else { return false }
-        // The variance of numbers around 10¹² that differ by little loses most of its digits, depending on their order.
+        // A variance needs a larger tolerance. If the inputs are around 10¹² and close to each other, most digits of
+        // the result depend on the order of the inputs.
         let tolerance = traits.contains(.variance) ? 1e-3 : 1e-9
         return abs(left - right) <= tolerance * max(abs(left), abs(right), 1)
     }

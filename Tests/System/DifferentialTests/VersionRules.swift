@@ -3,7 +3,7 @@ import QueryFuzzing
 /// The differences between Engram, which follows Prometheus 3, and the Prometheus 2.42 that it is compared with.
 ///
 /// Queries and data are chosen so that these differences do not matter:
-/// - In 2.42, windows and the lookback include their start: no sample is there.
+/// - In 2.42, windows and the lookback include their start time, so no sample is placed at such a time.
 /// - New features (functions, `limitk`, numbers as durations, quoted names, duration arithmetic, …) are not used.
 /// - 2.42 has neither warnings nor infos: they are not compared.
 /// - Texts of errors have changed: their types are compared.
@@ -54,8 +54,8 @@ enum VersionRules {
             guard case .string = ours.kind else { return false }
             return theirs.message.contains("StepInvariantExpr")
         },
-        // If an element has two partners, 3 fails even if a comparison removes one of them; 2.42 fails only if both
-        // stay.
+        // If an element matches two elements of the other operand, Prometheus 3 fails even if the comparison filters
+        // out one of the two pairs. 2.42 fails only if both pairs pass the comparison.
         Rule(name: "second partner of a filtered element") { _, difference, ours, theirs in
             difference.nature == .kind && theirs.message.isEmpty
                 && ours.message.contains("many-to-one matching must be explicit")
@@ -72,12 +72,13 @@ enum VersionRules {
             traits.contains(.negation) && difference.nature == .kind
                 && theirs.message.contains("same labelset") && ours.message.isEmpty
         },
-        // Both 2.42 and 3.14 ignore the offset of a selector with `@` in `timestamp`.
+        // In `timestamp`, Prometheus 2.42 and 3.14 both ignore the offset of a selector that has `@`. Engram applies
+        // that offset.
         Rule(name: "timestamp ignores the offset") { traits, difference, _, _ in
             traits.contains(.shiftedTimestamp) && difference.isInPoints
         },
-        // Both 2.42 and 3.14 read a selector with `@` at the wrong time in a nested subquery with an offset. This happens
-        // if the inner and the outer subquery have the same first step.
+        // Both 2.42 and 3.14 read a selector with `@` at the wrong time in a nested subquery with an offset. This
+        // happens if the inner and the outer subquery have the same first step.
         Rule(name: "nested subquery shifts a pinned selector") { traits, difference, _, _ in
             traits.contains(.nestedShift) && difference.isInPoints
         },

@@ -36,7 +36,7 @@ package struct ExtremeShape {
     private(set) var selector = "m"
     /// The range of a subquery, in seconds.
     private(set) var subqueryRange = 60
-    /// The steps of the subquery; their number divides its range.
+    /// The number of steps of the subquery; ``subqueryRange`` is a multiple of it.
     private(set) var stepCount = 60
     /// The time of the newest samples, in milliseconds.
     let now = Moment.now

@@ -1,14 +1,17 @@
 import TestSupport
 import Testing
 
-/// Takes shapes through write, kill, replay, flush, merge, every kind of read, export and a rule, in a real process.
+/// An end-to-end test that runs the data of each ``ExtremeShape`` through a real server process.
+///
+/// The test writes the data, and reads it in every way after a kill and replay, after a flush, and after compaction.
+/// Then it checks an export and a rule.
 package struct ShapeJourney {
     /// The CPU time of the server, in seconds.
     package private(set) var processorTime = 0.0
 
     private let shapes: [ExtremeShape]
     private let engram: EngramProcess
-    /// The resident bytes of the server without data and files.
+    /// The server's resident memory in bytes before the first write, not counting memory-mapped files.
     private let idleSize: Int
 
     /// The bytes allowed for memory that does not grow with the data: stacks, SQLite's cache and compression tables.
@@ -19,7 +22,8 @@ package struct ShapeJourney {
         self.shapes = shapes
         engram = try EngramProcess.measured([
             "--auth-mode", "header", "--limits-late-window", "96h", "--compactor-interval", "24h",
-            // Federation reads at the current time, and a large shape can take more than five minutes.
+            // Federation returns only samples within the lookback delta of the current time. With a large shape, the
+            // test can run for longer than the default of five minutes.
             "--querier-lookback-delta", "1h",
         ])
         idleSize = try engram.peakSize() - engram.fileSize()

@@ -16,7 +16,8 @@ package final class ThrowawayPgBouncer: Sendable {
 
     /// - Parameters:
     ///   - databaseURL: The URL of a database on a ``ThrowawayPostgres``.
-    ///   - identity: If given, clients have to use TLS, and get records of up to 16 KiB.
+    ///   - identity: The certificate and key of pgbouncer. If given, clients have to use TLS, and pgbouncer sends them
+    ///     TLS records of up to 16 KiB.
     package init(databaseURL: String, identity: TestAuthority.Issued? = nil) throws {
         guard let program = Command.find("pgbouncer"),
             let database = URLComponents(string: databaseURL), let host = database.host

@@ -3,9 +3,9 @@ import Synchronization
 
 /// A PostgreSQL for tests.
 ///
-/// Either a cluster of its own in a temporary folder, on a free port of 127.0.0.1, which is gone after the
-/// tests, or the server that the environment variable `ENGRAM_TEST_POSTGRES_URL` names (its role must be able to
-/// create databases, and `psql` must be installed).
+/// By default, the tests start their own server, in a temporary folder and on a free port of 127.0.0.1. That server is
+/// removed after the tests. If the environment variable `ENGRAM_TEST_POSTGRES_URL` is set, ``shared`` uses the server
+/// at that URL instead. The role in the URL must be able to create databases, and `psql` must be installed.
 package final class ThrowawayPostgres: Sendable {
     /// The server that the tests of a process share, unless they need to stop it.
     package static let shared = Result { try ThrowawayPostgres.forThisRun() }
@@ -36,7 +36,7 @@ package final class ThrowawayPostgres: Sendable {
         var address: String { host?.address ?? "127.0.0.1" }
     }
 
-    /// Starts a cluster of its own, which a test may stop and start.
+    /// Starts a new server, which a test may stop and start again.
     ///
     /// - Parameters:
     ///   - settings: `name=value` pairs that override the defaults, which trade crash safety for speed.
@@ -50,7 +50,7 @@ package final class ThrowawayPostgres: Sendable {
         return postgres
     }
 
-    /// - Parameter files: Makes a folder with the files of a cluster in `data`.
+    /// - Parameter files: Creates and returns a folder whose subfolder `data` is the server's data directory.
     static func start(
         settings: [String],
         on host: IsolatedHost?,
@@ -92,7 +92,7 @@ package final class ThrowawayPostgres: Sendable {
 
     deinit {
         cluster?.server.stop(signal: SIGQUIT, keepingFolder: false)
-        // A server that was stopped before has left its folder.
+        // If the server was stopped earlier, the call above does nothing, and the folder still exists.
         if let cluster { try? FileManager.default.removeItem(at: cluster.folder) }
     }
 

@@ -1,6 +1,6 @@
 import Foundation
 
-/// The smallest cluster of Ceph on 127.0.0.1, with the user of ``ThrowawayS3``.
+/// A minimal Ceph cluster on 127.0.0.1, with one S3 user that has the access keys of ``ThrowawayS3``.
 final class ThrowawayCeph: Sendable {
     static let programs = [
         "radosgw", "radosgw-admin", "ceph", "ceph-mon", "ceph-osd", "monmaptool",

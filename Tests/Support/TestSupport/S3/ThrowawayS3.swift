@@ -48,7 +48,7 @@ package final class ThrowawayS3: Sendable {
     }
 
     /// - Parameters:
-    ///   - authority: If given, MinIO uses TLS with a certificate of it.
+    ///   - authority: If given, MinIO uses TLS with a certificate that this authority issues.
     ///   - variables: More settings of MinIO, as `NAME=VALUE`.
     package init(
         _ product: Product,
