@@ -20,7 +20,7 @@ import Testing
         }
     }
 
-    /// Returns whether the signal came; the bound only ends a deadlock.
+    /// Waits for the semaphore and returns whether it was signaled; the timeout exists only to end a deadlock.
     private static func block(until signal: DispatchSemaphore) -> Bool {
         signal.wait(timeout: .now() + 60) == .success
     }

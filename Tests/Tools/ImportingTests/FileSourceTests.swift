@@ -8,7 +8,7 @@ import TextFormats
 @testable import Importing
 
 @Suite final class FileSourceTests {
-    /// What a source has given.
+    /// The description, series and events that reading an import source has produced.
     private struct Content {
         var description = ""
         var series: [SourceSeries] = []

@@ -8,7 +8,7 @@ import Testing
 
 @testable import StorageFixtures
 
-/// Imports beside what is stored: earlier imports, compactors and deletions.
+/// Tests how an import interacts with earlier imports, compaction and deletions.
 struct RepeatedImportTests {
     private let up: Labels = ["__name__": "up", "job": "a"]
     private let down: Labels = ["__name__": "down", "job": "b"]

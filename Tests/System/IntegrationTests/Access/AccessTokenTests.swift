@@ -7,7 +7,7 @@ import TestSupport
 import Testing
 
 extension IntegrationTests {
-    /// Access tokens, from the command that creates them to the processes that ask for them.
+    /// Tests access tokens, from their creation by `engram tokens` to their use in requests to running processes.
     @Suite(.tags(.startsClusters)) struct AccessTokenTests {}
 }
 

@@ -79,7 +79,8 @@ extension IntegrationTests.TLSTests {
             Self.arguments(end, authority),
             ingesters: Self.arguments(end, authority) + ["--rpc-plaintext", "true"]
         )
-        // The queriers have not changed yet.
+        // The cluster is partway through the change: distributors and ingesters use TLS, but the queriers still call
+        // the ingesters in plaintext.
         try cluster.awaitConnections(tenant: "probe")
         try Self.writeAndRead(cluster, 1)
     }

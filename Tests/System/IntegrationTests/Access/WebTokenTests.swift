@@ -85,7 +85,7 @@ extension IntegrationTests.WebTokenTests {
         #expect(try engram.stop() == 0)
     }
 
-    /// `engram tokens explain` agrees with the server.
+    /// Checks that `engram tokens explain` accepts the token `right` and refuses `wrong`, as the server does.
     private func explain(
         _ right: String,
         _ wrong: String,

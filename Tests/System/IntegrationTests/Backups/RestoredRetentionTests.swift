@@ -3,7 +3,7 @@ import TestSupport
 import Testing
 
 extension IntegrationTests {
-    /// A backup may have a shorter retention than the operator has set since.
+    /// Tests that samples do not expire right after a restore, because the backup's retention may be outdated.
     @Suite struct RestoredRetentionTests {}
 }
 

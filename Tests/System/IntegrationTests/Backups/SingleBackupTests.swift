@@ -100,8 +100,8 @@ extension IntegrationTests.SingleBackupTests {
             [("query", "count_over_time(m[1h])"), ("time", time)]
         ).text
         #expect(answer.contains(#","\#(count)"]"#), "\(answer)")
-        // Samples that were written after the backup are lost. Their timestamps are earlier than the backup, so this
-        // query has to warn of the loss too.
+        // The restore loses the samples that were written after the backup. The test gives all samples timestamps from
+        // before the backup, so the warning about the loss has to cover this earlier time too.
         #expect(answer.contains("data loss 1") && !answer.contains("data loss 2"), "\(answer)")
         #expect(try engram.send(.get("/prometheus/config/v1/rules/n")).text.contains("kept"))
         #expect(try CommandRun(["tenants", "overrides", "show", "a"] + store).text.contains("77"))

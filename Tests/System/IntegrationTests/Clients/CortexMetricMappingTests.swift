@@ -6,7 +6,7 @@ import TestSupport
 import Testing
 
 extension IntegrationTests {
-    /// The tables of `docs/guides/moving-from-cortex.md` that lead from metrics of Cortex to ours.
+    /// Checks the tables in `docs/guides/moving-from-cortex.md` that map Cortex's metrics to Engram's.
     @Suite struct CortexMetricMappingTests {}
 }
 

@@ -1,6 +1,8 @@
 /// Names of metrics of Cortex and Mimir.
 enum CortexMetrics {
-    /// The metrics that their published alerts use, which an operator who moves to Engram looks up.
+    /// The metrics that the published alerts of Cortex and Mimir use.
+    ///
+    /// An operator who moves to Engram looks for the equivalents of these metrics.
     static let inAlerts: [Substring] = [
         "container_",
         "cortex_alertmanager_",

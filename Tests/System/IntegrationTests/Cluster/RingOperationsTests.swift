@@ -80,7 +80,7 @@ extension IntegrationTests.RingOperationsTests {
 
         cluster.ingesters[1].killNow()
         let timeout = ["--dead-after", "1"]
-        // It has not been dead for long, so other processes may not have noticed.
+        // `engram ring` reports the killed ingester as dead only once its last heartbeat is a second old.
         try eventually(within: 60, "death", every: 0.2) {
             try Self.ring(cluster, timeout).text.contains("ingester-b is dead and kept")
         }
@@ -105,7 +105,7 @@ extension IntegrationTests.RingOperationsTests {
             forced.text.contains("ingester-b was removed from the ring, although"),
             "\(forced.text)"
         )
-        // It returns with new tokens, and serves the samples of its log.
+        // The removed ingester rejoins the ring with new tokens, and serves the samples in its write-ahead log.
         try cluster.ingesters[1].start()
         try cluster.awaitRing()
     }
@@ -129,7 +129,7 @@ extension IntegrationTests.RingOperationsTests {
             let all = try process.send(.get("/all_user_stats")).text
             #expect(all.contains(#"{"userID":"operators","#) && all.contains(#""numSeries":30,"#))
         }
-        // As a hook of Kubernetes does it.
+        // Request the shutdown with GET, as an HTTP lifecycle hook of Kubernetes does.
         #expect(try cluster.ingesters[2].send(.get("/ingester/shutdown")).status == 204)
         #expect(try !Self.ring(cluster).text.contains("ingester-c"))
     }

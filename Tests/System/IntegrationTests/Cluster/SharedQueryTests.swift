@@ -37,8 +37,8 @@ extension IntegrationTests.SharedQueryTests {
         func parts(_ outcome: String) throws -> Double {
             try first.metric("engram_querier_shared_parts_total", where: outcome)
         }
-        // This first result may itself be shared. `SharedQueryTests` in `QueryingTests` compares shared results with
-        // undivided ones.
+        // The queriers may already split this first query between them. `SharedQueryTests` in `QueryingTests` checks
+        // that a split query has the same result as an unsplit one.
         let expected = try sum([("trace", "1")])
         try eventually(within: 60, "a part was delivered: \(first.log)") {
             #expect(try sum() == expected)

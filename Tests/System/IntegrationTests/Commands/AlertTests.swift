@@ -87,7 +87,7 @@ extension IntegrationTests.AlertTests {
         )
 
         cluster.postgres.stopImmediately()
-        // Blocks of last year are in the database only.
+        // A query of last year needs the database, which is now down, so the query fails.
         let query = [("query", "up"), ("time", "\(Moment.now / 1000 - 31_536_000)")]
         try Self.awaitAlerts(["EngramStoreDown", "EngramRequestsFail"], in: prometheus) {
             let client = cluster.queriers[0].queries(tenant: Self.tenant)

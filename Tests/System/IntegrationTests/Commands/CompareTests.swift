@@ -48,7 +48,8 @@ extension IntegrationTests.CompareTests {
         var other = WriteRequestEncoder()
         other.add(["__name__": "up", "job": "other"], timestamp: wanted - 1, value: 1)
         #expect(try engram.send(.push(other)).status == 204)
-        // Without `--queries`, the command compares recent queries of the first server, so run one that differs.
+        // Without `--queries`, the command repeats the queries that the first server has recently answered. Send that
+        // server a query whose result differs between the two servers.
         _ = try engram.queries().instant("count(up)", at: wanted)
         let different = try CommandRun(servers)
         #expect(different.status == 1)

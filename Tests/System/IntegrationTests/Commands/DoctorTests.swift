@@ -50,7 +50,8 @@ extension IntegrationTests.DoctorTests {
         try cluster.flush()
         try awaitText(well, status: 0)
 
-        // A store alone says nothing about the address of a server.
+        // With only `--store-url`, the command knows no server address. It lists the tenants in the store, and warns
+        // that `--url` is needed to ask a server too.
         let tenants = try CommandRun(["tenants", "list", "--store-url", cluster.storeURL]).text
         #expect(tenants.contains("--url names a server") && tenants.contains("red"), "\(tenants)")
 

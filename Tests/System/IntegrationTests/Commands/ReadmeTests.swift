@@ -34,7 +34,7 @@ extension IntegrationTests.ReadmeTests {
         "docker compose -f deploy/compose.yaml up --build",
         // This needs Kubernetes.
         "helm install engram deploy/helm/engram",
-        // This only describes a benchmark.
+        // The README mentions this command only in the description of a benchmark.
         "kill -9",
     ]
 

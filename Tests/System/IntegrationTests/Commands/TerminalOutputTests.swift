@@ -3,7 +3,7 @@ import TestSupport
 import Testing
 
 extension IntegrationTests {
-    /// What commands print of texts that others have written.
+    /// Tests how commands print untrusted text, such as token comments and file names.
     @Suite struct TerminalOutputTests {}
 }
 

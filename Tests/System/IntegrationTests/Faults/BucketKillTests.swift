@@ -3,7 +3,7 @@ import TestSupport
 import Testing
 
 extension IntegrationTests {
-    /// Moves and sweeps with PostgreSQL and real S3 servers.
+    /// Kills commands that move blocks or sweep the bucket, with PostgreSQL and real S3 servers.
     @Suite(.enabled(if: ThrowawayPostgres.unavailableReason == nil, "PostgreSQL is not installed"))
     struct BucketKillTests {}
 }
@@ -54,7 +54,8 @@ extension IntegrationTests.BucketKillTests {
         #expect(try scene.run("blocks", "sweep").hasPrefix("the database was restored"))
         let aging = "update released_objects set released_at = released_at - interval '36 days'"
         try scene.sql(aging)
-        // The requests are for the owner mark, the last sweep's name, this sweep's name, the listing, and one deletion.
+        // Each sweep records its name in the bucket. Its requests check the owner mark, read the previous sweep's name,
+        // write its own name, list the objects, and delete one object.
         try scene.kill("sweep", atRequests: 1...6)
         try scene.run("blocks", "sweep")
         // The incomplete uploads have only now been released, so they are too recent for the sweep to remove.

@@ -16,7 +16,7 @@ extension IntegrationTests {
         private let primary: ThrowawayPostgres
         private let standby: ThrowawayPostgres
         private let database: String
-        /// The flag with both servers.
+        /// The `--store-url` flag with a URL that lists both the primary and the standby.
         private let store: [String]
         private let start = Moment.now - 60_000
 
@@ -209,7 +209,8 @@ extension IntegrationTests.FailoverTests {
         let distributor = try EngramProcess(.distributor, store + ["--auth-mode", "token"])
         try distributor.launch()
         try awaitLog("access tokens read", in: distributor)
-        // The first read may begin before the term is known, so wait for a later one.
+        // The distributor saves a revocation only if its previous read of the tokens was in the same database term. The
+        // first read may begin before the term is known, so create another token and wait until it has been read.
         _ = try command(["tokens", "create", "--tenant", "a", "--scope", "write"])
         try awaitLog("access token created", in: distributor)
 

@@ -59,7 +59,7 @@ extension IntegrationTests.GracefulShutdownTests {
         try eventually(within: 60, "a probe that fails") {
             try engram.send(.get("/-/ready")).text == "process: stopping\n"
         }
-        // The client learns that it needs another connection, and gets one.
+        // The response on the open connection tells the client to close it, and a new connection is still accepted.
         let last = try kept.send(query)
         #expect(last.status == 200 && last.headers["connection"] == "close")
         #expect(try engram.send(query).status == 200)

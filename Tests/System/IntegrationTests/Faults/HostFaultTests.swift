@@ -201,7 +201,7 @@ extension IntegrationTests.HostFaultTests {
         }
     }
 
-    /// Checks all reports of a loss, and that an acknowledgement ends them.
+    /// Checks that queries, metrics, the log and commands report a data loss until it is acknowledged.
     private static func expectLoss(
         in querier: EngramProcess,
         store: [String],

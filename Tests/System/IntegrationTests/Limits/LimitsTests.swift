@@ -110,7 +110,7 @@ extension IntegrationTests.LimitsTests {
         }
     }
 
-    /// The path of a file of an operator of Cortex.
+    /// Returns the path of an example configuration file for Cortex.
     static func cortexFile(_ name: String) -> String {
         Checkout.file("Tests/Process/SettingsTests/Cortex/\(name)").path
     }
@@ -132,7 +132,8 @@ extension IntegrationTests.LimitsTests {
         try eventually(within: 60, "a blocked tenant") {
             try push(now, value: 1, to: engram, tenant: "games").status == 403
         }
-        // A reload puts the limits in force first, then sets the metric, and logs last.
+        // A reload first applies the limits, then sets the metric, and logs last. Once the log has the error, the
+        // metric is therefore up to date.
         try eventually(within: 60, "the mistake in the log") {
             engram.log.contains("overrides.batch.max_exemplars")
         }

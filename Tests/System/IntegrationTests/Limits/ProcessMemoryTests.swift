@@ -116,7 +116,8 @@ extension IntegrationTests.ProcessMemoryTests {
             #expect(try engram.send(.push(request)).status == 204)
         }
         try engram.flush()
-        // Each series counts as about 650 bytes, and a block may take a twelfth of 48 MiB.
+        // Of the 96 MiB, 48 MiB are available for memory budgets, and one block may use a twelfth of that. At about 650
+        // bytes per series, the 15,000 series need three blocks.
         #expect(try engram.metric("engram_ingester_blocks_flushed_total") == 3)
         #expect(try engram.queries().instant("count(m) == 15000", at: now).count == 1)
     }

@@ -5,7 +5,7 @@ import TestSupport
 import Testing
 
 extension IntegrationTests {
-    /// Alerts on their way to people.
+    /// Tests the delivery of alerts through a real Alertmanager to a webhook.
     @Suite struct AlertmanagerTests {}
 }
 

@@ -140,7 +140,8 @@ extension IntegrationTests.BackfillTests {
             #expect(run.status == 0, "\(run.text)")
             return run.text
         }
-        // The stored results cover the border between two windows of the later backfills.
+        // A backfill works in windows of two hours. Store results around minute 120, where the first window of the
+        // backfills below ends.
         _ = try backfill("live.yml", from: 100, to: 140)
         for _ in 1...2 {
             let text = try backfill("copy.yml", from: 0, to: 280)

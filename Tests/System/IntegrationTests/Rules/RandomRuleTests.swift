@@ -9,7 +9,7 @@ import TestSupport
 import Testing
 
 extension IntegrationTests.RuleTests {
-    /// Prometheus evaluates in real time, at times of its choice; our evaluator then repeats exactly these.
+    /// Prometheus runs the rules in real time, and Engram then evaluates them at the timestamps that Prometheus chose.
     @Test(.enabled(if: PrometheusProcess.isInstalled, "prometheus is not installed"))
     func `random rules over random series give the results of Prometheus, also across edits`()
         async throws

@@ -44,7 +44,8 @@ private struct RuleResults: Equatable, CustomStringConvertible {
 }
 
 extension IntegrationTests.RuleTests {
-    /// - Parameter time: The end of the data, in seconds. Rates of this time do not depend on when they are computed.
+    /// - Parameter time: The end of the data, in seconds. The rules pin their rates to this time with `@`, so the rates
+    ///   do not depend on the evaluation time.
     private static func rules(at time: Int64) -> String {
         #"""
         groups:

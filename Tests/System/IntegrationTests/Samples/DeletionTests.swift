@@ -35,7 +35,7 @@ extension IntegrationTests.DeletionTests {
 
         let answer = try delete([:], engram)
         #expect(answer.status == 204, "\(answer.text)")
-        // The deleted samples are hidden at once, however many of the samples have been flushed so far.
+        // The deleted samples are hidden at once, whether or not they have been flushed.
         #expect(try counts(engram) == ["a": 80, "b": 120])
         try eventually(within: 60, "the deletion to be done") {
             try counts(engram) == ["a": 80, "b": 120]

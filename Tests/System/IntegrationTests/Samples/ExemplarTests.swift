@@ -93,8 +93,8 @@ extension IntegrationTests.ExemplarTests {
         try prometheus.start()
         let query = "{__name__=~\"page_.*\"}"
         let begin = Moment.now
-        // Wait for exemplars of three series: the counter and both buckets. Scrapes from before Prometheus began to
-        // send do not count.
+        // Prometheus may scrape before it begins to send. Start the compared range only after Engram has received
+        // exemplars of all three series: the counter and both buckets.
         try eventually(within: 90, "first exemplars: \(prometheus.log)", every: 0.3) {
             try engram.queries().exemplars(query, begin...Moment.now).count == 3
         }

@@ -14,7 +14,7 @@ extension IntegrationTests.StartTimestampTests {
     /// Milliseconds between samples.
     private static let step: Int64 = 15_000
     private static let sampleCount = 20
-    /// From this sample on, the process was restarted.
+    /// The index of the first sample after the restart of the process that exposes `load_total`.
     private static let restart = 10
 
     /// Returns a write request with series that have start timestamps, and with similar series that have none.
@@ -68,7 +68,8 @@ extension IntegrationTests.StartTimestampTests {
                 == ["started": "1", "plain": "0"],
             "\(what)"
         )
-        // The increase over five minutes includes what the restarted counter had counted before.
+        // Start timestamps reveal the reset. The increase then counts the whole first value after the reset, not only
+        // its difference from the previous sample.
         let growth = try answer("increase(load_total[5m])", at: last, of: client)
             .compactMapValues { Double($0) }
         #expect((growth["started"] ?? 0) > (growth["plain"] ?? 0) + 900, "\(what): \(growth)")

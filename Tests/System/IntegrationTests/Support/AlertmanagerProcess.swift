@@ -25,8 +25,8 @@ final class AlertmanagerProcess {
     private var program: RunningProgram?
 
     /// - Parameters:
-    ///   - webhook: The port of a server on this machine that it tells of alerts.
-    ///   - security: Its web configuration, as YAML.
+    ///   - webhook: The port of the local server to which Alertmanager sends notifications.
+    ///   - security: Alertmanager's web configuration, as YAML.
     init(webhook: Int, security: String = "") throws {
         port = try LoopbackPort.free()
         folder = try ScratchFolder("alertmanager")

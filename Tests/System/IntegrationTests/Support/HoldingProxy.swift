@@ -7,7 +7,7 @@ final class HoldingProxy {
     enum Moment: String, CaseIterable {
         /// The server never sees the request.
         case before
-        /// The server carries it out, and its response is held.
+        /// The server handles the request, and the proxy holds the response.
         case after
     }
 

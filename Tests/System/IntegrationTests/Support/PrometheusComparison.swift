@@ -20,7 +20,7 @@ struct PrometheusComparison {
         /// Milliseconds since the Unix epoch; an instant query if both are the same.
         var start: Int64
         var end: Int64
-        /// Whether values must be exactly equal; other versions may round aggregations in another way.
+        /// Whether values must be exactly equal; false for results that Prometheus versions may round differently.
         var isExact: Bool
 
         func run(_ client: QueryClient) throws -> [QueryAnswer.Series] {

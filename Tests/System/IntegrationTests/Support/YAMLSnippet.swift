@@ -17,7 +17,9 @@ struct YAMLSnippet {
         "overrides", "api_allowed_limits", "hard_limits", "hard_overrides",
     ]
 
-    /// Whatever is not recognized counts as a configuration, whose reader refuses unknown keys.
+    /// The kind of file that the top-level keys indicate.
+    ///
+    /// A snippet with unrecognized keys counts as an Engram configuration, so that the check fails on those keys.
     var kind: Kind {
         let keys = Set(text.matches(of: /(?m)^([^\s#:-][^\s:]*):/).map(\.1))
         guard !keys.isEmpty else { return .configuration }
@@ -40,7 +42,7 @@ struct YAMLSnippet {
         )
     }
 
-    /// The text with a valid file in place of each one that it names, because the check opens them.
+    /// Returns the snippet with each file path replaced by that of a valid file, because the check opens these files.
     private func replacingFiles(in folder: ScratchFolder, authority: TestAuthority) throws -> String
     {
         let issued = try authority.issue("engram")

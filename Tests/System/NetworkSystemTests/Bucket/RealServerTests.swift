@@ -137,7 +137,7 @@ import Testing
 
     @Test(arguments: products)
     func `objects are back after a crash of the server`(product: ThrowawayS3.Product) async throws {
-        // No other test of this suite runs meanwhile.
+        // Killing the shared server is safe, because no other test of this suite runs at the same time.
         let server = try server(product)
         let client = try client(of: server)
         try await client.store.put([1, 2, 3, 4], as: "key")

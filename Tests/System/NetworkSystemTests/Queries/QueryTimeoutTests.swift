@@ -40,7 +40,7 @@ struct QueryTimeoutTests {
         #expect(await seen.next() == .asked)
         await expectTimeout { _ = try await querier.query(request(timeout: 20)) }
         first.cancel()
-        // The second query has not reached the ingester.
+        // The next event is the cancellation of the first query, so the second query never reached the ingester.
         #expect(await seen.next() == .cancelled)
         await #expect(throws: QueryError.self) { try await first.value }
     }

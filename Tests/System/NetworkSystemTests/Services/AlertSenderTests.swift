@@ -158,7 +158,7 @@ import Testing
             sender.sink.send(try await rule.evaluate(at: Self.start), of: .example)
             try await Self.wait { servers.map(\.requests) == [1, 1, 0] }
             names.setServers([])
-            // Longer than several lookups.
+            // Wait long enough for the sender to look up the name several times.
             try await Task.sleep(for: .milliseconds(500))
             sender.sink.send(try await rule.evaluate(at: Self.start + 100_000), of: .example)
             try await Self.wait { servers.map(\.requests) == [2, 2, 0] }
@@ -331,7 +331,7 @@ import Testing
         }
     }
 
-    /// Nothing goes to the address in the URL: the proxy refuses.
+    /// The proxy refuses every request, so nothing is sent to the host in the receiver's URL.
     @Test(arguments: [false, true])
     func `requests go through the proxy of the environment`(isWebhook: Bool) async throws {
         let proxy = try DocumentServer("")

@@ -140,7 +140,8 @@ struct SecurityTests {
             }
             try await caller.call(address) { client in _ = try await client.write(batch) }
             try await stranger.expectRefusal(address)
-            // A client that only checks whether the port is open leaves nothing behind.
+            // Connect and close without sending anything, as a port check does. This must leave nothing open on the
+            // server.
             _ = try HTTPConnection(port: try #require(Int(address.split(separator: ":")[1])))
         }
     }
@@ -272,7 +273,7 @@ struct SecurityTests {
             try bytes.write(to: URL(fileURLWithPath: caller.files.certificate))
             _ = try TransportIdentity(caller.files, now: Identity.now)
         }
-        // Lists of authorities have comments in old encodings.
+        // CA bundles can have comments in legacy encodings, such as this one in Latin-1.
         let comment = Data("# T".utf8) + [0xFC] + Data("rk\n".utf8)
         try (comment + Data(text.utf8)).write(
             to: URL(fileURLWithPath: caller.files.certificate)
@@ -441,7 +442,7 @@ private struct IdentityText {
     }
 }
 
-/// `openssl` as a client that is not ours.
+/// Runs `openssl` as a TLS client that is independent of Engram's code.
 private enum OpenSSL {
     /// Connects, and returns the output of `openssl`, including errors.
     static func connect(

@@ -65,7 +65,7 @@ import Testing
         return try EmbeddedStore(path: path, settings: settings)
     }
 
-    /// The error of work that blocks, and therefore gets its own thread.
+    /// Runs the blocking `work` on its own thread, and returns the error that it throws, if any.
     private static func failure(
         of work: @escaping @Sendable () throws -> Void
     ) async -> (any Error)? {

@@ -171,7 +171,7 @@ struct FailoverTests {
         await store.close()
     }
 
-    /// The second standby lacks everything that the first one did as the primary.
+    /// Both standbys are cut off at the start, so the second never receives what the first writes as the primary.
     @Test(arguments: [false, true])
     func `numbers grow across two failovers`(isLossNoticed: Bool) async throws {
         let first = try store(on: [primary])
@@ -181,8 +181,9 @@ struct FailoverTests {
         for standby in standbys { try standby.cutOff() }
         var numbers: [Int64] = []
         for (index, server) in ([primary] + standbys).enumerated() {
-            // After a failover, the sequences skip to the time in milliseconds, or up to a second beyond it. Wait until
-            // the clock has passed the numbers from the first failover.
+            // After a failover, the database's sequences jump to the current time in milliseconds, or up to a second
+            // beyond it. Before the second failover, wait until the clock has passed the numbers issued after the
+            // first.
             if index > 1 { try await Task.sleep(for: .seconds(2)) }
             if index > 0 { try server.promote() }
             let store = try store(on: [server])

@@ -3,7 +3,7 @@ import SuiteScheduling
 import TestSupport
 import Testing
 
-/// Runs the contract tests of `StorageTests` on one more kind of store, in a child process.
+/// Runs the contract tests of `StorageTests` against PostgreSQL behind pgbouncer, in a child process.
 @Suite(
     .sideBySide,
     .enabled(

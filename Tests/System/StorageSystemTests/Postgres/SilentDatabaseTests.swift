@@ -99,7 +99,7 @@ struct SilentDatabaseTests {
         let body = [UInt8](repeating: 7, count: record.size)
         let block = NewBlock(record: record, metrics: [], body: body)
         let publish = Task { [store] in try await store.publish(block) }
-        // Some of the bytes are sent by then.
+        // Wait until a part of the block has been sent, so that the outage interrupts the upload.
         try await Task.sleep(for: .milliseconds(200))
         try host.cutOff()
         await #expect(throws: StoreError.self) { try await store.members() }
