@@ -46,7 +46,8 @@ import Testing
             try await store.publish(block(2, day: 20_000))
             try await store.publish(block(3, day: 20_001))
             try await store.publish(block(4, day: 20_002))
-            // With this merged block, block 4 counts as late samples, so day 20,002 is never reported as unmerged.
+            // Day 20,002 also gets a fully compacted block (level 2). The store never reports a day with a level 2
+            // block as unmerged, so block 4 is not counted.
             try await store.publish(block(5, day: 20_002, level: 2))
             #expect(try await store.backlog() == StoreBacklog())
             try await makeOld("created_at", of: "blocks", in: store)

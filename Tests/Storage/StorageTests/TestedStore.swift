@@ -72,7 +72,7 @@ enum StoreKind: String, Sendable, CustomTestStringConvertible {
         }
     }
 
-    /// Runs `body` with a store that has its schema, and closes it.
+    /// Runs `body` with a store whose schema is in place, and then closes the store.
     func withStore(_ body: (any TestedStore) async throws -> Void) async throws {
         try await withPlace(fromTemplate: true) { place in
             let store = try place.open()

@@ -58,7 +58,8 @@ struct OperatorShell {
 
     func recover(discards: Bool = false) {
         var options = RecoveryOptions()
-        // Unconfirmed deletion requests come from a copy of the database, or were lost when it went back in time.
+        // Do not apply unconfirmed deletion requests. In the simulation, each of them either was made on a copy of the
+        // database, or was lost when the database went back to an earlier state.
         options.unconfirmed = .ignore
         options.undescribed = discards ? .discard : .leave
         var settings = roles.settings.compactor

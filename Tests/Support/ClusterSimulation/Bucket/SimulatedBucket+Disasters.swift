@@ -6,7 +6,7 @@ internal import PromQL
 
 /// What happens to the database at the end of a run, when all blocks are in the bucket.
 extension SimulatedBucket {
-    /// A tenant whose name does not appear literally in object keys.
+    /// The tenant of the imported blocks; object keys spell its name differently, with `_` in place of the dot.
     private static let importer = (try? TenantID("old.days")) ?? .anonymous
 
     /// Checks that the original database is unaffected when a copy that shares its bucket deletes everything.
@@ -42,8 +42,9 @@ extension SimulatedBucket {
         let (original, client) = (cluster.database, cluster.clients[0])
         OperatorShell(original, in: self).importDay(of: Self.importer, daysAgo: 5)
         _ = original.order([#"{series="3"}"#], of: client.tenant, in: .all)
-        // The length of the wait decides how far the deletion gets. It may only be recorded in the bucket, or be
-        // processed too. After a long wait, the objects that it has replaced are also marked as retired.
+        // Wait a random time, so that the database is lost at different stages of the deletion. The request may only be
+        // recorded in the bucket, or it may be processed too. After a long wait, the objects that held the deleted
+        // series are also marked as retired.
         cluster.run(forSeconds: cluster.simulator.chance.number(in: 30...240))
         while cluster.failures.isEmpty, !original.blocksToMove(endingBy: .max).isEmpty {
             cluster.run(forSeconds: 5)

@@ -15,7 +15,7 @@ final class SimulatedBucket: @unchecked Sendable {
     /// When ``watch()`` last found each object in the catalog, in microseconds since the start.
     var namedAt: [String: Int64] = [:]
     var isThrottling = false
-    /// Whether single requests go wrong, and movers crash or pause around them.
+    /// Whether uploads sometimes fail or are corrupted, and processes that move blocks sometimes crash or pause.
     var hasFaults = false
     /// The process of a copy of the database, which must change nothing.
     var bystander: SimulatedProcess?

@@ -93,7 +93,9 @@ extension SimulatedObjectCatalog {
         }
     }
 
-    /// Records no loss, because a loss would excuse missing samples from the checks.
+    /// Does nothing, whereas the real catalog may record a possible data loss.
+    ///
+    /// The checks tolerate missing samples in the time range of a recorded loss, so a record could hide a bug.
     func noteRepeating(_ deletion: SeriesDeletion) {}
 
     func noteRecovered(_ deletion: SeriesDeletion) async throws {

@@ -6,8 +6,9 @@ internal import TestSupport
 
 /// Two Prometheus servers that scrape the same series, and the checks of HA deduplication.
 ///
-/// At any time, queries return the samples that a distributor has reported as stored, in one series. Without faults, a
-/// failover leaves neither a gap nor samples of both replicas.
+/// Queries must always return the samples that a distributor has reported as stored, and the samples of both HA
+/// replicas must form one series. Without faults, a failover must leave no gap, and no period with samples from both
+/// replicas.
 ///
 /// Sendable because only the thread of the simulation uses it; see ``Simulator``.
 final class HAPair: @unchecked Sendable {

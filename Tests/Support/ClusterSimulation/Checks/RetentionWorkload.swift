@@ -46,7 +46,9 @@ final class RetentionWorkload: @unchecked Sendable {
         if isAnswered != true { cluster.fail("no query of \(client.tenant) is answered") }
     }
 
-    /// Keeps some series for a day; compaction applies a change after ten minutes.
+    /// Replaces the tenant's retention rules with rules that keep each of `series` for a day.
+    ///
+    /// Compaction applies the new rules only after ten minutes.
     func setRules(for series: [Int]) {
         client.process.note("series \(series) are kept for a day")
         let rules = series.map { #"{"selector": "{series='\#($0)'}", "period": "24h"}"# }.joined(

@@ -10,8 +10,10 @@ internal import Querying
 extension SimulatedCluster {
     /// The time within which every process must serve again, allowing for heartbeats, polls, replays and backoff.
     private static let recoverySeconds: Int64 = 90
-    /// The time after which all past windows must be in blocks: the longest wait after failed flushes, and both parts
-    /// of a flush.
+    /// The time after which all past windows must be in blocks.
+    ///
+    /// It allows for the longest backoff after failed flushes, and then for a whole flush. In a flush, an ingester
+    /// first stores its own share of the series, and later the series that no other replica has stored.
     private static let flushSeconds: Int64 = 400
 
     func settle(_ pair: HAPair, _ retention: RetentionWorkload) {
@@ -158,7 +160,8 @@ extension SimulatedCluster {
             let sent = client.model.series.reduce(0) { $0 + $1.keys.count { $0 < midnight } }
             let records = database.liveRecords.filter { $0.tenant == client.tenant }
             let counts = records.filter { $0.range.start < midnight }.map(\.sampleCount)
-            // Late samples of a day in a bucket stay in small blocks beside it, and may repeat its samples.
+            // Once a day's merged block is in the bucket, late samples of that day stay in separate small blocks, which
+            // may duplicate samples of the merged block. So with a bucket, count only the largest block.
             let stored = bucket == nil ? counts.reduce(0, +) : counts.max() ?? 0
             figures[.mergedDay] += 1
             guard stored <= sent else {

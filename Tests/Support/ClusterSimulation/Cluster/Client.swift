@@ -24,7 +24,7 @@ final class Client: @unchecked Sendable {
     /// Whether this client deletes series; a deletion makes all replicas flush their samples immediately.
     let deletes: Bool
     private var nextValue: Double
-    /// When the database last went back.
+    /// When the database was last reset to an earlier state, in microseconds since the start of the run.
     private var doubtedAt = Int64.min
 
     static let seriesCount = 4

@@ -75,7 +75,8 @@ extension FaultDirector {
     }
 
     private func changedName(_ machine: IngesterMachine) -> [Step] {
-        // If the disk was full, it may lack the old name, and the ingester could not notice the change.
+        // Skip this mistake in runs with full disks. A full disk may have kept the ingester from saving its old name,
+        // and then the ingester cannot notice that it was renamed.
         guard !cluster.faults.contains(.fullDisks) else { return [] }
         machine.crash()
         let name = exchange(&machine.instance, with: "renamed")
@@ -86,7 +87,8 @@ extension FaultDirector {
 
     /// Returns the steps that restore an old snapshot of the disk of `machine`.
     ///
-    /// `late` is down when the snapshot is taken, so after the restore only `third` has the samples written since then.
+    /// The ingester `late` crashes just before the snapshot is taken, so only `machine` and `third` get the samples
+    /// that are written next. After the restore, only `third` still has these samples.
     private func oldSnapshot(
         of machine: IngesterMachine,
         late: IngesterMachine,

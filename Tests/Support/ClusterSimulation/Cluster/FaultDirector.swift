@@ -192,7 +192,7 @@ final class FaultDirector: @unchecked Sendable {
     }
 
     private func resizeShard() {
-        // Rarely, so that each size is in force for a while.
+        // Skip most resizes, so that each shard size stays in force for a while.
         guard simulator.chance.happens(300) else { return }
         let size = 3 + simulator.chance.index(below: 4)
         simulator.trace.note(

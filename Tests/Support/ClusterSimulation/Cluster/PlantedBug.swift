@@ -56,7 +56,7 @@ package enum PlantedBug: String, Sendable, CaseIterable {
     case nameNotOnDisk
     /// A new ingester does not notice that a running ingester already has its name.
     case nameTakenAtOnce
-    /// Movers do not read an object back before its bytes leave the database.
+    /// A block is moved to the bucket without reading the uploaded object back to verify it.
     case uploadNotVerified
     /// Sweeps delete an object as soon as the catalog no longer refers to it.
     case objectsNotKept

@@ -9,7 +9,8 @@ struct ServedIngester: Sendable {
 
     /// Returns the ingester, or throws if its server would refuse the call.
     ///
-    /// - Parameter read: The selection for which a query needs all samples; nil for other calls.
+    /// - Parameter read: The request of a call that reads samples; nil for other calls. The call is refused if the
+    ///   ingester may have lost samples that the request selects.
     func admitting(
         _ called: IngesterIdentity,
         isWrite: Bool,

@@ -32,7 +32,8 @@ package final class SimulatedCluster: @unchecked Sendable {
     var isStorm = false
     /// Whether one ingester may have lost acknowledged samples and cannot know it.
     ///
-    /// A damaged last record of a segment looks like a write that was not finished.
+    /// This happens if the last record of a log segment is damaged, because the replay mistakes that record for an
+    /// unfinished write.
     var hasUnseenDamage = false
     /// Whether the database was restored to a state so old that ingesters may no longer keep the blocks that it lost.
     var mayRecordLoss = false
@@ -82,7 +83,7 @@ package final class SimulatedCluster: @unchecked Sendable {
         if settings.hasBucket { bucket = SimulatedBucket(in: self) }
     }
 
-    /// Draws some kinds of faults for each run, so that rare ones are not hidden by the others.
+    /// Picks a random subset of `kinds` for this run, so that frequent kinds of faults do not always hide rare ones.
     private static func draw(
         _ kinds: FaultKinds,
         seed: UInt64,

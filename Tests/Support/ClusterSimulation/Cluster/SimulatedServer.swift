@@ -8,7 +8,7 @@ internal import ServerAssembly
 internal import ServiceLifecycle
 internal import Telemetry
 
-/// A process that runs the assembly of a real server, with a simulated clock, disk, database and network.
+/// A process that runs the services of a real server, with a simulated clock, disk, database and network.
 ///
 /// Sendable because only the thread of the simulation uses it; see ``Simulator``.
 final class SimulatedServer: @unchecked Sendable {

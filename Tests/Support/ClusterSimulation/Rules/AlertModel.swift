@@ -211,7 +211,8 @@ final class AlertModel: @unchecked Sendable {
         for episode in episodes(of: subject) {
             defer { before = episode.upperBound }
             let (start, due) = (episode.lowerBound, episode.lowerBound + Self.firingTime)
-            // After a short gap, the previous alert may simply keep firing.
+            // Skip an episode that is too short to fire, or whose samples the rules may not have seen. Also skip an
+            // episode that begins soon after the previous one, because the previous alert may simply keep firing.
             guard episode.upperBound > due, before < start - Self.delay - RuleWorkload.interval,
                 !isBlind(subject.tenant, in: start - Self.delay...due)
             else { continue }
@@ -222,8 +223,9 @@ final class AlertModel: @unchecked Sendable {
             let isDelayed = [.queriers, .ingesters, .receiver(route)].contains {
                 history.had($0, in: around)
             }
-            // After a delay, the alert may never arrive, for two reasons. Alertmanager gets only the newest state of an
-            // alert. And the group of `Recorded` does not wait for the recording rule in the other group.
+            // If a fault has caused a delay, the alert may never arrive in two cases. First, Alertmanager gets only the
+            // newest state of an alert, so it may miss the firing state. Second, the alert `Recorded` reads a recording
+            // rule of another group, and is evaluated without waiting for that rule's delayed results.
             let mayBeReplaced =
                 isDelayed
                 && (!route.isWebhook || subject.name == "Recorded")

@@ -10,7 +10,8 @@ final class FaultHistory: @unchecked Sendable {
         case database
         /// Too many ingesters or distributors are down for a write, or senders are still catching up after that.
         case ingesters
-        /// The database is down, and processes have started too recently to answer without it.
+        /// The database is down, and an ingester or querier has started too recently to serve queries from memory
+        /// alone.
         case memory
         /// Some groups may have no querier, or two.
         case queriers

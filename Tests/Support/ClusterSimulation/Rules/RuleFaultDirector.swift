@@ -28,7 +28,7 @@ final class RuleFaultDirector: CustomStringConvertible, @unchecked Sendable {
     private var cluster: SimulatedCluster { rules.cluster }
     private var simulator: Simulator { rules.simulator }
 
-    /// Draws some kinds of faults for each run, so that rare ones are not hidden by the others.
+    /// Picks a random subset of the fault kinds for this run, so that frequent kinds do not always hide rare ones.
     init(_ rules: SimulatedRules) {
         self.rules = rules
         base = FaultDirector(rules.cluster)
@@ -155,7 +155,8 @@ final class RuleFaultDirector: CustomStringConvertible, @unchecked Sendable {
         note(areDistributors ? "all distributors restart" : "most ingesters restart")
         for endpoint in distributors { endpoint.process?.kill() }
         for machine in machines { machine.crash() }
-        // A querier without the database cannot tell a long outage of distributors from senders that have stopped.
+        // Keep the outage short in runs that cut queriers off from the database. To a querier that is cut off, a long
+        // outage of the distributors looks as if the senders had stopped.
         let isLong = !kinds.contains(.cuts) && simulator.chance.happens(300)
         base.later(simulator.chance.seconds(isLong ? 60...300 : 1...15)) { [self] in
             for endpoint in distributors { cluster.start(endpoint.name) }

@@ -17,7 +17,10 @@ enum RuleWorkload {
 
     /// How far back rules read, in milliseconds.
     static let lookback: Int64 = 120_000
-    /// Limits with a short creation grace period, so that ingesters answer without the database soon after a start.
+    /// The tenants' limits, with a short creation grace period.
+    ///
+    /// Samples from before an ingester's start may have timestamps up to that period after the start. During a database
+    /// outage, the ingester can answer only for later times, so a short period lets it answer sooner.
     static var limits: TenantLimits {
         var limits = TenantLimits()
         limits.creationGracePeriodMilliseconds = 1000

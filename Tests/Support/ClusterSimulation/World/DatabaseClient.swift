@@ -257,7 +257,8 @@ struct DatabaseClient: BlockMaintenance, LeaseStore, DeletionStore, RingStore, D
 
     func register(_ member: RingMember) async throws -> RingMember {
         var member = member
-        // These bugs need a process with a different replication factor, which shared settings would reject.
+        // These planted bugs need a process with a different replication factor. That process would be rejected if it
+        // could compare its settings with those in the ring, so register the member without settings.
         if [.quorumOfOne, .tooManyMissingTolerated, .settingsNotShared].contains(plantedBug) {
             member.settings = nil
         }

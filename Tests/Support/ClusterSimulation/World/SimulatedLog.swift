@@ -128,7 +128,7 @@ final class SimulatedLog: SampleLog, @unchecked Sendable {
         return RecordFrame(salt: salt)
     }
 
-    /// Records that arrive during a sync are part of the next one.
+    /// Starts a sync unless one is running; records that arrive during a sync wait for the next sync.
     private func startSyncing() {
         guard !isSyncing, process.isAlive, failureReason == nil else { return }
         isSyncing = true
