@@ -1,6 +1,8 @@
 internal import Synchronization
 
-/// Triggers an immediate reload in the services that poll files.
+/// Tells its listeners to reload at once, without waiting for their next poll.
+///
+/// The process sends this signal on SIGHUP, and `OverridesWatch` then reloads the per-tenant limits.
 package final class ReloadSignal: Sendable {
     private let listeners = Mutex<[AsyncStream<Void>.Continuation]>([])
 

@@ -83,7 +83,9 @@ struct HeadModel {
         }
     }
 
-    /// The samples in a range of all series that match, by labels.
+    /// Returns the samples that each matching series has in `range`, keyed by the labels of the series.
+    ///
+    /// A series without samples in `range` is omitted.
     func select(_ matchers: [LabelMatcher], _ range: TimeRange) -> [Labels: [HeadSample]] {
         var found: [Labels: [HeadSample]] = [:]
         for (labels, content) in series where matchers.allMatch(labels) {

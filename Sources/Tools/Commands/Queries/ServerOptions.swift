@@ -7,7 +7,8 @@ internal import Settings
 
 /// A command that sends requests to a server and has ``ServerOptions``.
 ///
-/// Its `--config` flag is parsed as one of these options, instead of being passed on with the configuration flags.
+/// ``EngramCommand`` normally moves all configuration flags behind `--`, so that ArgumentParser does not parse them.
+/// For these commands it leaves `--config` in front, so that the flag sets ``ServerOptions/config``.
 protocol ServerCommand: AsyncParsableCommand {}
 
 /// The options of commands that send requests to a server.

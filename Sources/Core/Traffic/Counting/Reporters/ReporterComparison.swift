@@ -7,7 +7,10 @@ internal import PromQL
 struct ReporterComparison {
     typealias Member = (entry: SeriesSurvey.Entry, growth: Growth)
 
-    /// One flow for each edge on which a less preferred reporter has more events than were counted.
+    /// The flows that identify the edges whose counts may be too low.
+    ///
+    /// A flow is added if its reporter has more events over the whole range than the earlier reporters of its edge, but
+    /// the excess in each single interval is too small to be counted.
     private(set) var undercounted: [Flow] = []
     /// The start and end times of gaps at which the count needs samples that a block summary has omitted.
     ///
