@@ -9,8 +9,8 @@ struct ServedIngester: Sendable {
 
     /// Returns the ingester, or throws if its server would refuse the call.
     ///
-    /// - Parameter read: The request of a call that reads samples; nil for other calls. The call is refused if the
-    ///   ingester may have lost samples that the request selects.
+    /// - Parameter read: The samples that the response depends on, for example in a read of samples or label names; nil
+    ///   if the call needs no such check. The call is refused if the ingester may have lost any of these samples.
     func admitting(
         _ called: IngesterIdentity,
         isWrite: Bool,

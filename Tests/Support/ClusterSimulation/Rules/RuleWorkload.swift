@@ -19,8 +19,8 @@ enum RuleWorkload {
     static let lookback: Int64 = 120_000
     /// The tenants' limits, with a short creation grace period.
     ///
-    /// Samples from before an ingester's start may have timestamps up to that period after the start. During a database
-    /// outage, the ingester can answer only for later times, so a short period lets it answer sooner.
+    /// Samples that arrived before an ingester started may have timestamps up to one grace period after that start.
+    /// During a database outage, the ingester can answer only for later times, so a short period lets it answer sooner.
     static var limits: TenantLimits {
         var limits = TenantLimits()
         limits.creationGracePeriodMilliseconds = 1000
