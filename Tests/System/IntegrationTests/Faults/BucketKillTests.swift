@@ -54,8 +54,8 @@ extension IntegrationTests.BucketKillTests {
         #expect(try scene.run("blocks", "sweep").hasPrefix("the database was restored"))
         let aging = "update released_objects set released_at = released_at - interval '36 days'"
         try scene.sql(aging)
-        // Each sweep records its name in the bucket. Its requests check the owner mark, read the previous sweep's name,
-        // write its own name, list the objects, and delete one object.
+        // Kill the sweep at each of its six requests. The sweep checks the owner mark, reads the previous sweep's name,
+        // writes its own name, lists the objects, checks the owner mark again, and deletes an object.
         try scene.kill("sweep", atRequests: 1...6)
         try scene.run("blocks", "sweep")
         // The incomplete uploads have only now been released, so they are too recent for the sweep to remove.

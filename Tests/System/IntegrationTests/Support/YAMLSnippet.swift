@@ -19,7 +19,8 @@ struct YAMLSnippet {
 
     /// The kind of file that the top-level keys indicate.
     ///
-    /// A snippet with unrecognized keys counts as an Engram configuration, so that the check fails on those keys.
+    /// A snippet that fits no other kind counts as an Engram configuration. ``check()`` then fails if the snippet has
+    /// keys that Engram does not know.
     var kind: Kind {
         let keys = Set(text.matches(of: /(?m)^([^\s#:-][^\s:]*):/).map(\.1))
         guard !keys.isEmpty else { return .configuration }
