@@ -110,7 +110,8 @@ import Testing
             scenario.wait(400)
             #expect(scenario.flush())
             scenario.wait(30)
-            // The write must fail for now. `scenario.query` also checks each result against the acknowledged samples.
+            // This write must fail, because queries would not find it yet. `scenario.query` checks each result against
+            // the acknowledged samples.
             #expect(!write())
             #expect(scenario.query(as: quiet) == [true, true])
             scenario.wait(retryDelay)
