@@ -101,7 +101,8 @@ import Testing
         known.note(old, sentTo: 1, tenant: departed, salt: 0)
         known.note(live[..<100], sentTo: 1, tenant: seed, salt: 0)
         #expect(count(live, of: seed) == 100)
-        // The distributor's first request makes the cache drop its unused series (`sweepIfDue`).
+        // The distributor's first request starts a sweep of the cache (`sweepIfDue`). The sweep drops the series of
+        // `departed`, because they have not been looked up.
         _ = try await cluster.push(TestCluster.request(series: 0..<1))
         #expect(count(live, of: seed) == 100)
         #expect(count(old, of: departed) == 0)

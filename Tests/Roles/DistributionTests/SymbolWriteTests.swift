@@ -172,8 +172,8 @@ import Testing
         }
         var small = SymbolWriter()
         small.series([("__name__", "up")], [(Self.now, 1, 0)])
-        // The labels of the large request exceed the in-flight limit. It is still accepted, because no other request is
-        // in flight, but it leaves no room for the small request.
+        // The large request is accepted although its labels exceed the in-flight limit, because no other request is in
+        // flight. It then leaves no room for the small request.
         cluster.ingesters[0].set { $0.isClosed = true }
         let large = Task { [writer] in try await cluster.push(writer) }
         try await eventually { cluster.ingesters[0].hasWaitingWrites }

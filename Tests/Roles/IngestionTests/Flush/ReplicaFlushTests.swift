@@ -97,8 +97,8 @@ import WriteAheadLog
 
     /// Checks that the ingester publishes the block again, although the store already has it.
     ///
-    /// An ingester keeps a copy of a block, to store it again after a database failover, only once a publish has
-    /// succeeded.
+    /// An ingester keeps copies of its blocks, so that it can store them again after a database failover. But it keeps
+    /// a copy only after a successful publish.
     @Test(arguments: [false, true])
     func `a block whose commit got no answer is published again`(restarts: Bool) async throws {
         let cluster = Cluster(memberCount: 3)
