@@ -113,8 +113,8 @@ import Testing
         _ = queue.note(newestSent: now, in: &state, of: key, at: now)
         #expect(state.arrival?.newest == now + 5000)
 
-        // An ingester keeps reporting tomorrow's timestamp until it gets another sample. The queue drops that
-        // timestamp, and the saved one too.
+        // An ingester keeps reporting tomorrow's timestamp until it gets another sample. The queue ignores that
+        // timestamp, and also clears the earlier timestamp in `state.arrival`.
         _ = queue.note(newestSent: tomorrow, in: &state, of: key, at: now)
         #expect(state.arrival == nil)
     }

@@ -45,8 +45,8 @@ struct PostgresSessionTests {
             let untouched = try shown(before)
             let inside = try worker.transaction(.tenant(.anonymous), readOnly: true, shown)
             #expect(inside == ["7s", "7s", "anonymous", "", "on"])
-            // The last step reads the settings outside of a transaction. The backend's process ID shows that it uses
-            // the same connection.
+            // `after` holds the settings as seen outside of a transaction. Note the backend's process ID first, to
+            // check that those settings are read on the same connection.
             let process = try worker.transaction(.cluster, readOnly: false) { connection in
                 try number("select pg_backend_pid()", connection)
             }
