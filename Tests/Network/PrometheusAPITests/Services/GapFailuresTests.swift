@@ -115,7 +115,8 @@ import Testing
     ///
     /// The job ends up to 10 s after its last scrape, so only the destination reports its last requests, spread over
     /// two scrapes. Engram compares the counts of the two proxies per five-minute interval, and the job ends in the
-    /// middle of one. The destination's excess is thus a small part of that interval's count, and Engram ignores it.
+    /// middle of one. The destination's extra requests are thus a small part of that interval's count, so Engram does
+    /// not mistake them for the requests of a caller that is not scraped.
     @Test(arguments: Effort.seeds(0..<8 as Range<UInt64>))
     func `the retries just after the last scrape of a job do not count`(seed: UInt64) async throws {
         var random = SeededGenerator(seed: seed)

@@ -119,8 +119,8 @@ import Traffic
         if Bool.random(using: &random) { _ = await node.node.ingester.flushAll() }
         let objective = try MeshNode.objective("total: all, \(kind): part, period: 12h")
         let budget = try await node.budget(of: objective, isLive: true)
-        // If the counter of good events is late, its missing events would count as bad, so the total waits for it. A
-        // late counter of bad events causes no false failures, so the total does not wait for that counter.
+        // If the counter of good events is late, its missing events would count as bad, so the total waits for it, up
+        // to a limit. A late counter of bad events causes no false failures, so the total never waits for that counter.
         let waits = kind == "good" && delay <= (layout.value.isEmpty ? 300 : 60)
         let (all, part) = (10 * (7200 - (waits ? delay : 0)), 5 * (7200 - delay))
         #expect(budget["events"]?.number == all, "\(delay) s")
