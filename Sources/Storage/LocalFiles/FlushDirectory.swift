@@ -5,6 +5,17 @@ internal import Glibc
 ///
 /// The directory has no lock of its own; the lock on the write-ahead log keeps other processes from using it.
 package final class FlushDirectory: FlushArchive {
+    /// The error for a file in a format that this release cannot read.
+    struct UnknownVersion: Error, Equatable, CustomStringConvertible {
+        let path: String
+        let version: UInt8
+
+        var description: String {
+            "the file \"\(path)\" has the unknown format version \(version); run the newer release "
+                + "that wrote it, or move the file out of its directory"
+        }
+    }
+
     private let path: String
     private let calls: LogFileCalls
 
@@ -28,6 +39,9 @@ package final class FlushDirectory: FlushArchive {
     }
 
     /// Reads the notes and the blocks' catalog records from the directory, and creates the directory if needed.
+    ///
+    /// - Throws: If a file that may be intact cannot be read, for example because a newer release has written it. The
+    ///   file is kept.
     package func load() throws -> FlushArchiveContents {
         try LocalDirectory.create(path)
         var contents = FlushArchiveContents()
@@ -51,6 +65,10 @@ package final class FlushDirectory: FlushArchive {
                 // Treat the file as damaged only if it cannot be decoded or if reading it fails with `EIO`. Other
                 // system errors, such as missing permissions, say nothing about the file's contents.
                 if case FileLogError.system(_, _, _, let code) = error, code != EIO { throw error }
+                // Do not skip a file of a newer release either, because a later flush could overwrite it.
+                if let version = (error as? FlushFile.Damage)?.newerVersion {
+                    throw UnknownVersion(path: "\(path)/\(name)", version: version)
+                }
                 contents.damaged.append("\(path)/\(name)")
                 unlink("\(path)/\(name)")
             }

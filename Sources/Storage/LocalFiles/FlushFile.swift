@@ -6,6 +6,8 @@ enum FlushFile {
     /// The error for a file that is damaged or has another format version.
     struct Damage: Error, CustomStringConvertible {
         let offset: Int
+        /// The file's format version if it is newer than this release can read; otherwise nil.
+        var newerVersion: UInt8?
 
         var description: String { "a file of flushed blocks is damaged at offset \(offset)" }
     }
@@ -195,7 +197,14 @@ enum FlushFile {
         private(set) var rest: ArraySlice<UInt8>
 
         init(_ bytes: [UInt8], after start: [UInt8]) throws(Damage) {
-            guard bytes.starts(with: start) else { throw Damage(offset: 0) }
+            let offset = start.count - 1
+            guard bytes.count > offset, bytes.starts(with: start[..<offset]) else {
+                throw Damage(offset: 0)
+            }
+            let (version, known) = (bytes[offset], start[offset])
+            guard version == known else {
+                throw Damage(offset: offset, newerVersion: version > known ? version : nil)
+            }
             rest = bytes.dropFirst(start.count)
         }
 

@@ -126,6 +126,25 @@ import Testing
         withExtendedLifetime(scratch) {}
     }
 
+    @Test(arguments: ["3.block", "notes", "notes.incomplete"])
+    func `a file of a newer version is kept, and version 0 is damage`(name: String) throws {
+        let scratch = try ScratchDirectory()
+        let (directory, file) = (FlushDirectory(path: scratch.path), scratch.path + "/" + name)
+        var bytes =
+            name == "3.block" ? FlushFile.head(of: Self.block) : FlushFile.bytes(of: Self.notes)
+        bytes[4] = 2
+        try Data(bytes).write(to: URL(filePath: file))
+        #expect(throws: FlushDirectory.UnknownVersion(path: file, version: 2)) {
+            try directory.load()
+        }
+        #expect(try Data(contentsOf: URL(filePath: file)) == Data(bytes))
+
+        bytes[4] = 0
+        try Data(bytes).write(to: URL(filePath: file))
+        #expect(try directory.load().damaged == [file])
+        withExtendedLifetime(scratch) {}
+    }
+
     @Test func `notes are marked as incomplete on a full disk, until the next save`() throws {
         let scratch = try ScratchDirectory()
         var calls = LogFileCalls.posix
