@@ -49,6 +49,17 @@ package struct TenantOverrides: Sendable, Equatable {
         var texts: [String: String]
     }
 
+    /// A stored limit whose value exceeds its hard limit.
+    struct CappedLimit: Sendable, Hashable {
+        var tenant: String
+        /// The name of the limit, in the spelling of Cortex.
+        var name: String
+        /// The value in the store, as text.
+        var stored: String
+        /// The value in force, as text.
+        var applied: String
+    }
+
     /// The limits of tenants that have no entry.
     package let defaults: TenantLimits
     /// The contents of the overrides file, kept to detect a change of the file; nil if there is no file.
@@ -135,6 +146,25 @@ package struct TenantOverrides: Sendable, Equatable {
             entry.sources[key.name] = limit == nil ? .api : .hardLimit
         }
         entries[tenant] = entry
+    }
+
+    /// The stored limits that a hard limit caps, ordered by tenant.
+    var cappedLimits: [CappedLimit] {
+        let affected = entries.filter { $0.value.sources.values.contains(.hardLimit) }
+        var capped: [CappedLimit] = []
+        for (tenant, entry) in affected.sorted(by: { $0.key < $1.key }) {
+            for key in LimitKey.all where entry.sources[key.name] == .hardLimit {
+                capped.append(
+                    CappedLimit(
+                        tenant: tenant,
+                        name: key.definition.externalName,
+                        stored: stored[tenant]?.texts[key.name] ?? "",
+                        applied: key.property.text(entry.limits)
+                    )
+                )
+            }
+        }
+        return capped
     }
 
     /// The complete limits of each tenant that has overrides.

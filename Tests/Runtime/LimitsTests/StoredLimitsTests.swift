@@ -3,6 +3,7 @@ import Logging
 import MetricsModel
 import PrometheusAPI
 import Synchronization
+import Telemetry
 import Testing
 
 @testable import ConfigurationText
@@ -74,6 +75,29 @@ import Testing
         _ = process.store.add(red, "{}")
         await process.stored.poll()
         #expect(process.rate(red) == 8)
+    }
+
+    @Test func `a stored value above its hard limit is logged once`() async throws {
+        let (process, lines) = (try Process("hard_limits: {ingestion_rate: 100}"), LogLines())
+        let stored = StoredOverrides(
+            store: process.store,
+            limits: process.limits,
+            interval: .seconds(10),
+            logger: lines.logger
+        )
+        _ = process.store.add(red, #"{"ingestion_rate":200}"#)
+        _ = process.store.add(blue, #"{"ingestion_rate":100}"#)
+        for _ in 0..<2 { await stored.poll() }
+        #expect(process.rate(red) == 100 && lines.all.count == 1)
+        let line = try #require(lines.all.first)
+        for part in [#""tenant":"red""#, #""stored":"200""#, #""applied":"100""#] {
+            #expect(line.contains(part), "\(line)")
+        }
+
+        // A lower hard limit changes the values in force of both tenants.
+        process.limits.apply(try Process.read("hard_limits: {ingestion_rate: 50}"))
+        await stored.poll()
+        #expect(lines.all.count == 3)
     }
 
     @Test func `ten thousand tenants are read in pages`() async throws {
@@ -248,6 +272,24 @@ import Testing
         #expect(version == 2 && process.rate(red) == 1)
         let history = try await editor.history(of: red, before: nil, limit: 9)
         #expect(history.map(\.document) == [#"{"ingestion_rate":1}"#, "{}"])
+    }
+}
+
+/// Records the warnings and errors of a logger as lines of JSON.
+private final class LogLines: Sendable {
+    private let lines = Mutex<[String]>([])
+
+    var all: [String] { lines.withLock { $0 } }
+
+    var logger: Logger {
+        Logger(label: "test") {
+            ServiceLogHandler(
+                label: $0,
+                format: .json,
+                level: .warning,
+                write: { line in self.lines.withLock { $0.append(line) } }
+            )
+        }
     }
 }
 

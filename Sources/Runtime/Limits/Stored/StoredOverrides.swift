@@ -26,6 +26,8 @@ package final class StoredOverrides: Service {
         ///
         /// The value is nil until the store has been read for the first time.
         var rows: [TenantID: TenantOverridesRow]?
+        /// The limits that were capped at the last poll, and so have been logged.
+        var capped: Set<TenantOverrides.CappedLimit> = []
     }
 
     private let store: any OverridesStore
@@ -93,6 +95,7 @@ package final class StoredOverrides: Service {
 
     /// Polls the store once for changed limits, and logs errors instead of throwing them.
     package func poll() async {
+        defer { noteCappedLimits() }
         do {
             try await load()
             let wasAway = state.withLock { state in
@@ -186,6 +189,26 @@ package final class StoredOverrides: Service {
                 metadata: [
                     "tenant": "\(row.tenant)", "version": "\(row.version)",
                     "errors": "\(row.reasons.prefix(10).joined(separator: "; "))",
+                ]
+            )
+        }
+    }
+
+    /// Logs each stored limit that a hard limit has begun to cap since the last poll.
+    ///
+    /// The cause is either a new value in the store or a lower hard limit in the overrides file.
+    private func noteCappedLimits() {
+        let capped = limits.overrides.cappedLimits
+        let logged: Set<TenantOverrides.CappedLimit> = state.withLock { state in
+            defer { state.capped = Set(capped) }
+            return state.capped
+        }
+        for limit in capped where !logged.contains(limit) {
+            logger.warning(
+                "a stored limit is capped at its hard limit",
+                metadata: [
+                    "tenant": "\(limit.tenant)", "limit": "\(limit.name)",
+                    "stored": "\(limit.stored)", "applied": "\(limit.applied)",
                 ]
             )
         }

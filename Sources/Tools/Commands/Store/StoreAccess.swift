@@ -117,6 +117,9 @@ struct StoreAccess: Sendable {
     /// The limits from the configuration and the overrides file; ``loadLimits()`` adds the limits from the store.
     var limits: LimitsTable { limitsInForce.table }
 
+    /// Whether the configuration names an overrides file, which is the only source of hard limits.
+    var hasOverridesFile: Bool { !settings.overrides.file.isEmpty }
+
     /// An editor for the limits in the store.
     ///
     /// The editor acts as an operator, so it may change any limit, even one that the overrides file does not allow the

@@ -149,7 +149,7 @@ struct OverridesCommand: ParsableCommand {
         _ note: TenantsCommand.Note,
         _ flags: ConfigurationFlags
     ) async throws {
-        try await printResult(flags) { editor in
+        try await printResult(flags, setsLimits: edit != .removeAll) { editor in
             let tenant = try TenantID(name)
             let version = try await editor.edit(
                 edit,
@@ -162,8 +162,10 @@ struct OverridesCommand: ParsableCommand {
         }
     }
 
+    /// - Parameter setsLimits: Whether `body` stores values that a hard limit may cap.
     private static func printResult(
         _ flags: ConfigurationFlags,
+        setsLimits: Bool = false,
         _ body: (any OverridesEditing) async throws -> String
     ) async throws {
         try await StoreAccess.open(flags.arguments) { access in
@@ -172,6 +174,11 @@ struct OverridesCommand: ParsableCommand {
             } catch let error as OverridesError {
                 throw CommandFailure(error.text)
             }
+            guard setsLimits, !access.hasOverridesFile else { return }
+            printError(
+                "Warning: hard limits were not checked, because limits.overridesFile is not set; "
+                    + "servers cap any value that exceeds a hard limit in their overrides file\n"
+            )
         }
     }
 }

@@ -204,6 +204,17 @@ extension IntegrationTests.OverridesTests {
 
         let author = try tenants("set", "few", "{\"max_series_per_user\": 9}", "--author", "bob")
         #expect(author.status == 0, "\(author.text)")
+        #expect(author.text.contains("hard limits were not checked"), "\(author.text)")
+        try engram.folder.write("hard_limits: {max_series_per_user: 9}", to: "hard.yaml")
+        let file = engram.folder.file("hard.yaml")
+        let checked = try tenants(
+            "set",
+            "few",
+            #"{"max_series_per_user": 9}"#,
+            "--limits-overrides-file",
+            file
+        )
+        #expect(checked.status == 0 && !checked.text.contains("not checked"), "\(checked.text)")
         let history = try tenants("history", "few").text
         #expect(history.contains("max_series_per_user: 5 → 9"), "\(history)")
         #expect(history.contains("  bob\n"), "\(history)")
