@@ -8,12 +8,23 @@ import Testing
 
 /// The configuration API of Cortex and Mimir, as `cortextool`, `mimirtool` and Grafana use it.
 @Suite struct RuleConfigurationRouteTests {
+    /// - Parameter stored: The groups that the store has at the start.
     private func serve(
         limits: TenantLimits = TenantLimits(),
         folder: String? = nil,
+        stored: [RuleGroupKey: String] = [:],
         _ body: @Sendable @escaping (Client) async throws -> Void
     ) async throws {
         try await TemporaryStore.with { store in
+            let rules: any RuleStore = store
+            for (key, group) in stored {
+                try await rules.writeRuleGroups(
+                    [key: group],
+                    of: key.tenant,
+                    author: "",
+                    maximumCount: 0
+                )
+            }
             let api = RuleConfigurationAPI(
                 store: store,
                 limits: LimitsTable(defaults: limits),
@@ -150,6 +161,25 @@ import Testing
             ]
             #expect(answers.allSatisfy { $0.status == 403 && $0.body.contains("rules.directory") })
             #expect(try await post(client, group, to: base + "/other").status == 202)
+        }
+    }
+
+    @Test(arguments: ["/a.yml/g", "/a.yml"])
+    func `a deletion names the group of the folder that stays in force`(path: String) async throws {
+        let group = "{name: g, rules: [{record: a, expr: up}]}"
+        let key = RuleGroupKey(tenant: try TenantID("red"), namespace: "a.yml", name: "g")
+        try await serve(folder: group, stored: [key: group]) { client in
+            let answer = try await client.send(.delete, Self.base + path, tenant: "red")
+            #expect(
+                answer.status == 202 && answer.body.contains("stays in force"),
+                "\(answer.body)"
+            )
+            #expect(try await client.get(Self.base + "?source=api", tenant: "red").body == "{}\n")
+            #expect(try await client.get(Self.base + "/a.yml/g", tenant: "red").status == 200)
+
+            #expect(try await post(client, group, to: Self.base + "/other").status == 202)
+            let other = try await client.send(.delete, Self.base + "/other/g", tenant: "red")
+            #expect(other.status == 202 && !other.body.contains("stays in force"))
         }
     }
 

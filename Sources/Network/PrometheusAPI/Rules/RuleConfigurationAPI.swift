@@ -55,6 +55,8 @@ package struct RuleConfigurationAPI: Sendable {
     private static let group = Route.Parameter("group", "the group, in the path", example: "disks")
 
     private static let changeIsStored = "the change is stored; it takes effect within some seconds"
+    private static let deletionIsStored =
+        "the deletion is stored, and takes effect within some seconds; a group from a file in `rules.directory` stays in force, and `warnings` names it"
     private static let groupIsMissing = "the group does not exist"
     private static let groupIsRefused =
         "a group is in a file in `rules.directory`, or the client may not read its `source_tenants`; nothing is stored"
@@ -146,7 +148,7 @@ package struct RuleConfigurationAPI: Sendable {
                 "Deletes a rule group.",
                 parameters: [Self.namespace, Self.group],
                 answers: [
-                    202: Self.changeIsStored,
+                    202: Self.deletionIsStored,
                     403: "the group exists only in a file in `rules.directory`",
                     404: Self.groupIsMissing,
                 ]
@@ -160,7 +162,7 @@ package struct RuleConfigurationAPI: Sendable {
                 "Deletes all rule groups of a namespace.",
                 parameters: [Self.namespace],
                 answers: [
-                    202: Self.changeIsStored,
+                    202: Self.deletionIsStored,
                     403: "the namespace has only groups from files in `rules.directory`",
                     404: "the namespace has no groups",
                 ]
@@ -334,7 +336,7 @@ package struct RuleConfigurationAPI: Sendable {
                 "per-user rule groups limit (limit: \(error.limit) actual: \(error.count)) exceeded"
             )
         }
-        return await accepted(call, warnings: warnings)
+        return await accepted(call, warnings: warnings.map(\.description))
     }
 
     private static func checkLimits(of document: RuleGroupDocument, _ limits: TenantLimits) throws {
@@ -395,9 +397,9 @@ package struct RuleConfigurationAPI: Sendable {
         where isDeleted: (RuleGroupKey) -> Bool
     ) async throws -> Response {
         let keys = try await store.ruleGroups(of: call.tenant).map(\.key).filter(isDeleted)
+        let inFolder = folderGroups(call.tenant).keys.filter(isDeleted)
         guard !keys.isEmpty else {
-            let isInFolder = folderGroups(call.tenant).keys.contains(where: isDeleted)
-            throw isInFolder ? Self.folderRefusal : APIError(.notFound, missing)
+            throw inFolder.isEmpty ? APIError(.notFound, missing) : Self.folderRefusal
         }
         try await store.writeRuleGroups(
             keys.reduce(into: [:]) { $0[$1] = "" },
@@ -405,7 +407,10 @@ package struct RuleConfigurationAPI: Sendable {
             author: call.context.caller?.name ?? "",
             maximumCount: 0
         )
-        return await accepted(call)
+        let warnings = inFolder.map(\.name).sorted().map { name in
+            "rule group '\(name)' stays in force, because it is in a file of the server (rules.directory)"
+        }
+        return await accepted(call, warnings: warnings)
     }
 
     @Sendable private func history(_ call: Call) async throws -> Response {
@@ -454,11 +459,11 @@ package struct RuleConfigurationAPI: Sendable {
         return try await put(row.document, in: key.namespace, call)
     }
 
-    private func accepted(_ call: Call, warnings: [RuleProblem] = []) async -> Response {
+    private func accepted(_ call: Call, warnings: [String]) async -> Response {
         await onChange(call.tenant)
         let answer: JSON = [
             "status": "success", "data": JSON.null, "errorType": "", "error": "",
-            "warnings": warnings.isEmpty ? nil : warnings.map(\.description),
+            "warnings": warnings.isEmpty ? nil : warnings,
         ]
         return .json(JSONBuffer(answer), status: .accepted)
     }
