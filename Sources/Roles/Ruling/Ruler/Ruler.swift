@@ -154,12 +154,7 @@ package final class Ruler: Sendable {
         }
         for tenant in queue.withLock({ $0.tenantsWithNewAlerts }) {
             let states = try await store.groupStates(of: tenant, logger: logger) { _ in true }
-            // If a delivery receipt or an evaluation changes a group during `takeOverAlerts`, the queue rejects the
-            // result for that group. Retry at once, because the alerts may come from the stored states of removed
-            // groups. Those states may be deleted before the next call of `share(at:)`.
-            for _ in 0..<Self.takeOverTries where queue.withLock({ $0.awaitsAlerts(of: tenant) }) {
-                takeOverAlerts(of: tenant, from: states)
-            }
+            takeOverAlerts(of: tenant, from: states, tries: Self.takeOverTries)
         }
     }
 
@@ -167,8 +162,25 @@ package final class Ruler: Sendable {
 
     /// Lets alerting rules that have moved to another group, or whose group was renamed, keep their alerts.
     ///
+    /// A group that still waits after all tries is logged, and waits for the next call of ``share(at:)``.
+    ///
     /// - Parameter states: The states of all groups of the tenant, including removed groups.
-    private func takeOverAlerts(of tenant: TenantID, from states: [RuleGroupKey: GroupState]) {
+    func takeOverAlerts(of tenant: TenantID, from states: [RuleGroupKey: GroupState], tries: Int) {
+        // If a delivery receipt or an evaluation changes a group during a try, the queue rejects the result for that
+        // group. Retry at once, because the alerts may come from the stored states of removed groups. Those states may
+        // be deleted before the next call of `share(at:)`.
+        for _ in 0..<tries where queue.withLock({ $0.awaitsAlerts(of: tenant) }) {
+            tryTakeOver(of: tenant, from: states)
+        }
+        for matching in queue.withLock({ $0.takeOvers(of: tenant) }) {
+            logger.warning(
+                "a rule group waits to take over alerts from other groups, trying again later",
+                metadata: matching.key.metadata()
+            )
+        }
+    }
+
+    private func tryTakeOver(of tenant: TenantID, from states: [RuleGroupKey: GroupState]) {
         let groups = queue.withLock { $0.groups }
         let departed = states.sorted { $0.key < $1.key }.flatMap { key, state in
             state.departures(from: groups[key])

@@ -82,7 +82,8 @@ import Testing
         _ store: any RuleStore,
         _ groups: [RuleGroupKey: RuleGroup],
         at now: Int64,
-        sink: RecordingSink = RecordingSink()
+        sink: RecordingSink = RecordingSink(),
+        logger: Logger = RulerTests.logger
     ) async throws -> Ruler {
         var settings = RulingSettings()
         settings.webhooks = ["hook"]
@@ -96,7 +97,7 @@ import Testing
             store: store,
             deletions: store as? any DeletionStore,
             sink: sink,
-            logger: Self.logger
+            logger: logger
         )
         ruler.replaceGroups(groups, at: now)
         try await ruler.share(at: now)
@@ -554,6 +555,25 @@ import Testing
         }
     }
 
+    @Test func `a group that has not taken over its alerts is logged, and tries again`()
+        async throws
+    {
+        try await withStore { store in
+            let (log, start) = (WarnedGroups(), 1000 * Self.minute)
+            let logger = Logger(label: "test") { _ in WarnedGroups.Handler(groups: log) }
+            let rule = "  - {alert: A, expr: vector(1)}\n"
+            let old = try groups(rule, name: "old")
+            let ruler = try await ruler(Tenant(), store, old, at: start, logger: logger)
+            ruler.replaceGroups(try groups(rule, name: "new"), at: start)
+            // With no tries, the group is left as if the queue had rejected every result.
+            ruler.takeOverAlerts(of: .anonymous, from: [:], tries: 0)
+            #expect(log.names == ["new"])
+            try await ruler.share(at: start)
+            let waiting = ruler.queue.withLock { $0.tenantsWithNewAlerts }
+            #expect(waiting.isEmpty && log.names == ["new"])
+        }
+    }
+
     @Test func `a removed group ends although its markers are refused permanently`() async throws {
         try await withStore { store in
             let (tenant, sink, start) = (Tenant(), RecordingSink(), 1000 * Self.minute)
@@ -593,4 +613,27 @@ import Testing
     private func time(of store: some DeletionStore) async throws -> Int64 {
         try await store.order(["up"], of: try TenantID("unrelated"), in: .all).requestedAt
     }
+}
+
+/// Records the rule groups that warnings name.
+private final class WarnedGroups: Sendable {
+    struct Handler: LogHandler {
+        let groups: WarnedGroups
+        var metadata: Logger.Metadata = [:]
+        var logLevel = Logger.Level.warning
+
+        subscript(metadataKey key: String) -> Logger.Metadata.Value? {
+            get { metadata[key] }
+            set { metadata[key] = newValue }
+        }
+
+        func log(event: LogEvent) {
+            guard let name = event.metadata?["group"] else { return }
+            groups.recorded.withLock { $0.append("\(name)") }
+        }
+    }
+
+    private let recorded = Mutex<[String]>([])
+
+    var names: [String] { recorded.withLock { $0 } }
 }
