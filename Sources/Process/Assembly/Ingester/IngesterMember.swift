@@ -21,6 +21,7 @@ final class IngesterMember: RingParticipant {
     /// The process is not ready until they do, because a rollout stops the next ingester as soon as this one is ready.
     private let isKnown = Atomic(false)
     private let hasToldOfHolder = Atomic(false)
+    private let stalledTenants: StalledTenantsWarning
 
     private static let reportInterval = Duration.seconds(10)
 
@@ -38,11 +39,18 @@ final class IngesterMember: RingParticipant {
         self.readiness = readiness
         self.clock = clock
         self.logger = logger
+        stalledTenants = StalledTenantsWarning(logger: logger)
     }
 
     var unstoredAge: Int64? { node.ingester.unstoredAge }
 
-    var stalledFlushes: StalledFlushes? { node.ingester.stalledFlushes }
+    /// The stalled flushes for a heartbeat; reading them logs a warning if they omit tenants.
+    var stalledFlushes: StalledFlushes? {
+        let stalled = node.ingester.stalledFlushes
+        let count = stalled == nil ? 0 : node.ingester.failingTenantCount
+        stalledTenants.note(failingTenantCount: count)
+        return stalled
+    }
 
     var hasUnstoredSamples: Bool { node.ingester.unstoredSince != nil }
 

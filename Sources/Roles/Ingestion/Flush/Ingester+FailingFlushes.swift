@@ -25,6 +25,9 @@ extension Ingester {
         return StalledFlushes(tenants: tenants.sorted().map(\.name), othersUnstoredAge: age)
     }
 
+    /// The number of tenants whose last flush failed, including those that ``stalledFlushes`` does not list.
+    package var failingTenantCount: Int { failingTenants.count }
+
     /// The failures of all tenants whose last flush failed, beginning with the longest-lasting.
     private var failingTenants: [FailingFlushes] {
         heads.unordered.compactMap { head in

@@ -64,6 +64,7 @@ import Testing
         for tenant in tenants { try? await fixture.ingester.storeSamples(of: tenant) }
         let stalled = try #require(fixture.ingester.stalledFlushes)
         #expect(stalled.tenants.count == StalledFlushes.maximumTenants)
+        #expect(fixture.ingester.failingTenantCount == tenants.count)
         #expect(stalled.othersUnstoredAge == Int64(excess) * 1000)
     }
 }
