@@ -141,6 +141,36 @@ import Testing
         #expect(counts == Array(repeating: pods.map(\.failures).sum, count: 5))
     }
 
+    /// Three requests fail just before the pod's gap ends with the first hour, and there are no other requests.
+    ///
+    /// The destination is scraped 15 s after the pod, so it reports the same failures in the second hour.
+    @Test func `failures that count in two adjacent ranges have a warning in both`() async throws {
+        var pod = Pod(gap: 80...120)
+        pod.requests = Array(repeating: Requests(successes: 0), count: 241)
+        pod.requests[120].failures = 3
+        var all = series(of: [pod])
+        for index in all.indices where all[index].labels.value(of: "reporter") == "destination" {
+            all[index].samples.timestamps = all[index].samples.timestamps.map { $0 + 15_000 }
+        }
+        let node = MeshNode()
+        try await node.write(all)
+        let (start, middle) = (MeshNode.end - 2 * MeshNode.hour, MeshNode.end - MeshNode.hour)
+        let ranges: [[Int64]] = [[start, middle], [middle, MeshNode.end], [start, MeshNode.end]]
+        for edges in ranges {
+            let counts = try await node.read {
+                try await TrafficCounter(storage: $0).count(
+                    TrafficSelection(kind: .istio, measure: .requests),
+                    in: Slots(edges: edges)
+                )
+            }
+            let failed = counts.flows.filter { $0.labels.value(of: "outcome") == "failure" }
+            let failures: Double = failed.flatMap(\.values).sum
+            let hasWarning = counts.doubts.contains { $0.string.contains("missing or late") }
+            #expect(failures == 3, "\(edges)")
+            #expect(hasWarning, "\(edges)")
+        }
+    }
+
     /// The pod returns with a new series of failures, and without its series of successes.
     @Test func `the failures since a restart in the gap count`() async throws {
         var pod = Pod.failing(in: 100...241, Requests(successes: 0))
