@@ -96,7 +96,7 @@ struct PodReport {
         let response = Tally(attempts, timeline).responses(.failure).main(
             in: 0..<timeline.slots.count
         )
-        return " \(rate)/s failed and were retried\(part: Incident.manner(response))."
+        return " \(rate)/s failed and were probably retried\(part: Incident.manner(response))."
     }
 
     /// The times at which the first pod of a new ReplicaSet or version appeared.

@@ -103,7 +103,7 @@ import Traffic
         #expect(overview.text(of: "warnings") == "")
         let cart = try await node.report(Party(.workload, name: "cart", namespace: "shop"))
         #expect(cart["retried"]?.number == 30)
-        #expect(cart.heading.contains("failed and were retried"))
+        #expect(cart.heading.contains("failed and were probably retried"))
     }
 
     @Test

@@ -240,7 +240,7 @@ import Traffic
         }
         #expect(
             try await report([Self.steady(10)] + pods, ofCart: true).heading
-                == "0 % of its requests failed in this range. 5/s failed and were retried with 503 (service unavailable). "
+                == "0 % of its requests failed in this range. 5/s failed and were probably retried with 503 (service unavailable). "
                 + "The pod cart-2 on node-2 has 100 % of the failures that the pods report."
         )
     }
