@@ -57,7 +57,7 @@ struct SeriesCounting {
         }
         try notePauses(of: decided.lazy.map(\.entry), survey, check: check)
         counts.vanishedTargets.formUnion(stalled.silentTargets)
-        counts.assumedRetries = survey.comparison.assumedRetries
+        counts.ignoredExcess = survey.comparison.ignoredExcess
         if !selection.measure.isSum, let flow = survey.comparison.undercounted.first {
             counts.addDoubt(
                 ByteString(

@@ -79,18 +79,18 @@ struct TrafficCounter: Sendable {
         let sources = try selection.sources()
         await counts.noteRemovals(of: sources, in: storage)
         try await counts.addInParts(slots.range, from: storage, sources: sources) {
-            try await checkingRetries(in: countPart(selection, $0, $1))
+            try await checkingScrapes(in: countPart(selection, $0, $1))
         }
         return counts
     }
 
     /// Adds a warning for the times at which the ignored failures may be those of a pod that could not be scraped.
-    private func checkingRetries(in counts: TrafficCounts) async -> TrafficCounts {
+    private func checkingScrapes(in counts: TrafficCounts) async -> TrafficCounts {
         var counts = counts
-        let failing = try? await counts.assumedRetries.timesWithFailedScrapes(in: storage)
-        for span in (failing ?? counts.assumedRetries.allTimes).spans {
+        let failing = try? await counts.ignoredExcess.timesWithFailedScrapes(in: storage)
+        for span in (failing ?? counts.ignoredExcess.allTimes).spans {
             counts.addDoubt(
-                failing == nil ? AssumedRetries.unchecked : AssumedRetries.warning,
+                failing == nil ? IgnoredExcess.unchecked : IgnoredExcess.warning,
                 in: span
             )
         }

@@ -39,7 +39,7 @@ struct TrafficCounts: Sendable {
     /// The targets whose series all stopped at once, so that only their `up` series shows whether they were still
     /// scraped.
     var vanishedTargets: Set<Labels> = []
-    var assumedRetries = AssumedRetries()
+    var ignoredExcess = IgnoredExcess()
     private var indexes: [Labels: Int] = [:]
     private let memory: MemoryAccount
 

@@ -153,7 +153,7 @@ import Testing
         let plain = try await doubts(failing: 1000)
         #expect(plain.all == [])
         // The last read checks for deletions in the recordings, and the one before it reads `up`.
-        #expect(try await doubts(failing: plain.readCount - 2).all == [AssumedRetries.unchecked])
+        #expect(try await doubts(failing: plain.readCount - 2).all == [IgnoredExcess.unchecked])
     }
 
     @Test func `a counter continues from the last month although older blocks cannot be read`()

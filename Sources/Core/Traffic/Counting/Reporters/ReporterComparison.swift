@@ -16,7 +16,7 @@ struct ReporterComparison {
     ///
     /// See ``TrafficCounts/missedCutoffs``.
     private(set) var missedCutoffs: Set<Int64> = []
-    private(set) var assumedRetries = AssumedRetries()
+    private(set) var ignoredExcess = IgnoredExcess()
     /// For each edge, the events that have been counted from the reporters added so far.
     private var counted: [Labels: EdgeActivity] = [:]
     private var reading: CounterReading
@@ -82,7 +82,7 @@ struct ReporterComparison {
                     added: added[$0]
                 )
             }
-            try assumedRetries.add(
+            try ignoredExcess.add(
                 Coverage(ignored.map { cells[$0] }),
                 for: earlier.pods,
                 interval: reach,

@@ -6,7 +6,7 @@ internal import PromQL
 /// If one of a caller's pods cannot be scraped, only the destination reports the failures of that pod. Istio's series
 /// are then the same as if the pod had been removed and the other pods had retried requests. Only the `up` series of
 /// the pod tells the two cases apart.
-struct AssumedRetries: Sendable {
+struct IgnoredExcess: Sendable {
     static let warning: ByteString =
         "Some pods could not be scraped while other proxies reported extra failures. These failures may be real, but they look like retries and count only if the pods report them later. The query up == 0 lists the pods."
     /// The warning for ignored failures if `up` cannot be read.

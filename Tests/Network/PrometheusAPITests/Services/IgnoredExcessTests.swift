@@ -7,7 +7,7 @@ import Testing
 @testable import Traffic
 
 /// One pod of the caller `web` is always scraped and has no failures, while the destination reports failures.
-@Suite struct AssumedRetriesTests {
+@Suite struct IgnoredExcessTests {
     private typealias Input = ServiceReportTests
 
     /// What happens to a second scrape target; only its `up` series differs between the cases.
@@ -100,7 +100,7 @@ import Testing
         reports.append(try await node.report())
         try await node.record(alsoIn: recorded)
         reports.append(try await recorded.report())
-        let expected = cause == .failedScrapes ? "\(AssumedRetries.warning)" : ""
+        let expected = cause == .failedScrapes ? "\(IgnoredExcess.warning)" : ""
         for (index, report) in reports.enumerated() {
             #expect(report.row("cart")?.counts == [3600, 0], "report \(index)")
             #expect(report.text(of: "warnings") == expected, "report \(index)")
@@ -173,7 +173,7 @@ import Testing
     @Test(arguments: Measure.allCases.filter { $0 != .attempts })
     func `every measure warns of ignored failures during an outage`(measure: Measure) async throws {
         let during = try await doubts(of: measure, outage: -2400...(-2100))
-        #expect(during == [AssumedRetries.warning])
+        #expect(during == [IgnoredExcess.warning])
         #expect(try await doubts(of: measure, outage: -900...(-600)) == [])
     }
 
@@ -187,7 +187,7 @@ import Testing
             every: interval,
             outage: middle - step...middle + step
         )
-        #expect(found == [AssumedRetries.warning])
+        #expect(found == [IgnoredExcess.warning])
     }
 
     @Test func `a pod that cannot be scraped causes no warning if no failure is ignored`()
