@@ -84,7 +84,7 @@ struct TrafficCounter: Sendable {
         return counts
     }
 
-    /// Adds a warning for the times at which the ignored failures may be those of a pod that could not be scraped.
+    /// Adds a warning for the times at which an ignored excess may come from a pod that could not be scraped.
     private func checkingScrapes(in counts: TrafficCounts) async -> TrafficCounts {
         var counts = counts
         let failing = try? await counts.ignoredExcess.timesWithFailedScrapes(in: storage)

@@ -6,7 +6,7 @@ import Testing
 
 @testable import Traffic
 
-/// One pod of the caller `web` is always scraped and has no failures, while the destination reports failures.
+/// One pod of the caller `web` is always scraped, while the destination reports more than that pod does.
 @Suite struct IgnoredExcessTests {
     private typealias Input = ServiceReportTests
 
@@ -198,5 +198,97 @@ import Testing
             Self.series(.failedScrapes, stop: -3000, failures: 0...0, reporter: "source")
         )
         #expect(try await node.report().text(of: "warnings") == "")
+    }
+
+    /// Returns a node in which the scrapes of a second pod of the caller fail during `outage`.
+    ///
+    /// - Parameters:
+    ///   - source: The total of the successes that the caller's first pod has reported at a given second.
+    ///   - destination: The same total for the destination; nil leaves the sample out.
+    private func nodeWithSuccesses(
+        of measure: Measure,
+        outage: ClosedRange<Double>,
+        source: (Double) -> Double,
+        destination: (Double) -> Double?
+    ) async throws -> MeshNode {
+        let metric = MetricKind.istio.metrics(of: measure)[0]
+        let caller = Labels(Self.target("web-7c9f-a")).setting("__name__", to: metric.name)
+        let callee = Labels(Self.target("cart-1") + [("reporter", "destination")])
+        let up = Self.up(Self.target("web-7c9f-b")) { outage.contains($0) ? 0 : 1 }
+        let sent = Input.series(caller) { metric.unit * source($0) }
+        let received = Input.series(callee.setting("__name__", to: metric.name)) { second in
+            destination(second).map { metric.unit * $0 }
+        }
+        let node = MeshNode()
+        try await node.write([up, sent, received])
+        return node
+    }
+
+    private func lastHour(
+        of measure: Measure,
+        in node: MeshNode
+    ) async throws -> (total: Double, doubts: Set<ByteString>) {
+        let counts = try await node.read {
+            try await TrafficCounter(storage: $0).count(
+                TrafficSelection(kind: .istio, measure: measure),
+                in: Slots(edges: [MeshNode.end - MeshNode.hour, MeshNode.end])
+            )
+        }
+        return (counts.flows.map(\.values.sum).sum.rounded(), counts.doubts)
+    }
+
+    /// The first pod has 100 events per second, and the second pod adds `rate` for twenty minutes.
+    @Test(arguments: [
+        (Measure.tcpBytes, 50.0, 420_000.0), (.durationSum, 50, 420_000), (.requests, 12, 374_400),
+    ])
+    func `an ignored excess of successes has a warning only during an outage`(
+        measure: Measure,
+        rate: Double,
+        truth: Double
+    ) async throws {
+        let busy: ClosedRange<Double> = -2400...(-1200)
+        func total(at second: Double) -> Double {
+            let seconds = min(max(second, busy.lowerBound), busy.upperBound) - busy.lowerBound
+            return 1e6 + 100 * second + rate * seconds
+        }
+        #expect(total(at: 0) - total(at: -3600) == truth)
+        for outage in [busy, -900...(-600)] {
+            let node = try await nodeWithSuccesses(
+                of: measure,
+                outage: outage,
+                source: { 1e6 + 100 * $0 },
+                destination: { total(at: $0) }
+            )
+            let expected: Set<ByteString> = outage == busy ? [IgnoredExcess.warning] : []
+            let counted = try await lastHour(of: measure, in: node)
+            #expect(counted.total == 360_000)
+            #expect(counted.doubts == expected)
+            let recorded = MeshNode()
+            try await node.record(alsoIn: recorded)
+            let doubts = try await lastHour(of: measure, in: recorded).doubts
+            #expect(doubts.contains(IgnoredExcess.warning) == (outage == busy))
+        }
+    }
+
+    /// The destination reports a burst in a later cell than the caller, because it lags or has missed scrapes.
+    @Test(arguments: [Measure.tcpBytes, .durationSum, .requests], [false, true])
+    func `an excess that scrape times explain has no warning during an outage`(
+        measure: Measure,
+        missesScrapes: Bool
+    ) async throws {
+        func total(at second: Double) -> Double {
+            let burst: Double = second >= -2410 ? 60_000 : 0
+            return 1e6 + 100 * second + burst
+        }
+        let missed: Range<Double> = (-2700)..<(-2100)
+        let node = try await nodeWithSuccesses(
+            of: measure,
+            outage: -3000...(-1200),
+            source: { total(at: $0) },
+            destination: { missesScrapes && missed.contains($0) ? nil : total(at: $0 - 20) }
+        )
+        let counted = try await lastHour(of: measure, in: node)
+        #expect(counted.total == 420_000)
+        #expect(counted.doubts == [])
     }
 }

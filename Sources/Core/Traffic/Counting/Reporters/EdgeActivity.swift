@@ -143,6 +143,16 @@ struct EdgeActivity {
             > TrafficCounts.roundingError * exact[cell].all
     }
 
+    /// Whether counting only the fraction `share` of this reporter's events in `cell` would lose successes.
+    ///
+    /// An excess over the `earlier` reporters is not considered lost if different scrape times or missed scrapes could
+    /// explain it.
+    func ignoresSuccesses(in cell: Int, beyond earlier: EdgeActivity, share: Double) -> Bool {
+        let most = earlier.possible[cell].all + missed(before: cell, of: earlier).all
+        let excess = (1 - share) * exact[cell].successes - most
+        return excess > TrafficCounts.roundingError * exact[cell].all
+    }
+
     /// The events that earlier reporters counted while this reporter was not scraped.
     ///
     /// This reporter may report the same events late, in `cell`.

@@ -1,31 +1,31 @@
 internal import MetricsModel
 internal import PromQL
 
-/// The times at which failures were ignored because they looked like retries.
+/// The times at which a reporter's excess was ignored because it looked like retries or a difference in measurement.
 ///
-/// If one of a caller's pods cannot be scraped, only the destination reports the failures of that pod. Istio's series
-/// are then the same as if the pod had been removed and the other pods had retried requests. Only the `up` series of
-/// the pod tells the two cases apart.
+/// If one of a caller's pods cannot be scraped, only the destination reports the traffic of that pod. Istio's series
+/// are then the same as if the pod had been removed, and the other pods had retried requests or had measured fewer
+/// bytes or shorter durations than the destination. Only the `up` series of the pod tells the two cases apart.
 struct IgnoredExcess: Sendable {
     static let warning: ByteString =
-        "Some pods could not be scraped while other proxies reported extra failures. These failures may be real, but they look like retries and count only if the pods report them later. The query up == 0 lists the pods."
-    /// The warning for ignored failures if `up` cannot be read.
+        "Some pods could not be scraped while other proxies reported extra failures or traffic. This excess may be real, but it looks like retries or a difference in measurement, so the counts may be too low. The query up == 0 lists the pods."
+    /// The warning for an ignored excess if `up` cannot be read.
     static let unchecked: ByteString =
-        "Some failures look like retries and are not counted. They may be those of a pod that could not be scraped, but the metric up could not be read to check this."
+        "Some proxies reported extra failures or traffic. This excess is not counted, because it looks like retries or a difference in measurement. It may come from a pod that could not be scraped, but the metric up could not be read to check this."
 
-    /// For each group of pods, the times at which another reporter saw more failures than these pods reported, and the
-    /// extra failures were ignored.
+    /// For each group of pods, the times at which another reporter saw more than these pods reported, and the excess
+    /// was ignored.
     private var times: [PodGroup: Coverage] = [:]
     /// The longest scrape interval of the compared reporters, in milliseconds.
     private var interval: Int64 = 0
 
-    /// The times at which the failures of any caller were ignored.
+    /// The times at which the excess of any caller was ignored.
     var allTimes: Coverage { times.values.reduce(into: Coverage()) { $0.add($1) } }
 
-    /// Records that failures were ignored at the times `ignored`.
+    /// Records that an excess was ignored at the times `ignored`.
     ///
     /// - Parameters:
-    ///   - pods: The pods of the preferred reporters, which did not report the ignored failures.
+    ///   - pods: The pods of the preferred reporters, which did not report the excess.
     ///   - interval: The longest scrape interval of the edge's reporters, in milliseconds.
     mutating func add(
         _ ignored: Coverage,
@@ -45,12 +45,12 @@ struct IgnoredExcess: Sendable {
         }
     }
 
-    /// Returns the times at which failures were ignored while the scrapes of one of the caller's pods kept failing.
+    /// Returns the times at which an excess was ignored while the scrapes of one of the caller's pods kept failing.
     func timesWithFailedScrapes(in storage: any TrafficStorage) async throws -> Coverage {
         guard let start = times.values.compactMap(\.spans.first?.lowerBound).min(),
             let end = times.values.compactMap(\.spans.last?.upperBound).max()
         else { return Coverage() }
-        // Read three more scrapes on each side, because most of an outage may lie before or after the ignored failures.
+        // Read three more scrapes on each side, because most of an outage may lie before or after the ignored excess.
         let margin = 3 * max(interval, Slots.minute)
         let span = start - margin...end + margin
         let groups = Array(times.keys)
@@ -66,7 +66,7 @@ struct IgnoredExcess: Sendable {
         return try await search(pods, in: span, use: nil, storage).times
     }
 
-    /// Returns the selected targets whose scrapes kept failing while failures were ignored, and the times at which this
+    /// Returns the selected targets whose scrapes kept failing while an excess was ignored, and the times at which this
     /// happened.
     private func search(
         _ selector: [LabelMatcher],

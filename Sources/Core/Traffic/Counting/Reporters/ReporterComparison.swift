@@ -73,22 +73,14 @@ struct ReporterComparison {
             (failureShares, added) = ((gaps.parts, corrected.shares), corrected.addedFailures)
             for edge in followed { counted[edge]?.addFailures(added) }
         }
-        if members.contains(where: hasSelectedFailures) {
-            let ignored = shares.indices.dropFirst().filter {
-                activity.ignoresFailures(
-                    in: $0,
-                    beyond: earlier,
-                    share: shares[$0],
-                    added: added[$0]
-                )
-            }
-            try ignoredExcess.add(
-                Coverage(ignored.map { cells[$0] }),
-                for: earlier.pods,
-                interval: reach,
-                memory
-            )
-        }
+        let ignored = timesWithIgnoredExcess(
+            of: members,
+            activity,
+            beyond: earlier,
+            shares: shares,
+            added: added
+        )
+        try ignoredExcess.add(ignored, for: earlier.pods, interval: reach, memory)
         guard (shares.dropFirst() + failureShares.values.dropFirst()).contains(where: { $0 > 0 })
         else { return [] }
         return members.map { entry, growth in
@@ -98,8 +90,38 @@ struct ReporterComparison {
         }
     }
 
-    private func hasSelectedFailures(_ member: Member) -> Bool {
-        member.entry.isFailure && selection.matchers.allMatch(member.entry.report.flow.labels)
+    /// Returns the cells in which selected events of `members` may be real but are not counted.
+    ///
+    /// - Parameter added: For each cell, the number of failures that are counted in addition to its share.
+    private func timesWithIgnoredExcess(
+        of members: [Member],
+        _ activity: EdgeActivity,
+        beyond earlier: EdgeActivity,
+        shares: [Double],
+        added: [Double]
+    ) -> Coverage {
+        let hasFailures = members.contains { $0.entry.isFailure && isSelected($0.entry) }
+        let hasSuccesses = members.contains { !$0.entry.isFailure && isSelected($0.entry) }
+        var ignored = Coverage()
+        for cell in shares.indices.dropFirst() {
+            let share = shares[cell]
+            let losesFailures =
+                hasFailures
+                && activity.ignoresFailures(
+                    in: cell,
+                    beyond: earlier,
+                    share: share,
+                    added: added[cell]
+                )
+            let losesSuccesses =
+                hasSuccesses && activity.ignoresSuccesses(in: cell, beyond: earlier, share: share)
+            if losesFailures || losesSuccesses { ignored.add(times.cells[cell]) }
+        }
+        return ignored
+    }
+
+    private func isSelected(_ entry: SeriesSurvey.Entry) -> Bool {
+        selection.matchers.allMatch(entry.report.flow.labels)
     }
 
     private mutating func activity(
