@@ -37,7 +37,6 @@ public final class Ingester: IngesterClient {
     private let storedBefore: Mutex<StoredPast>
     let heartbeats = Mutex(RuleHeartbeats())
     private let callbacks = Mutex(Callbacks())
-    let deletionSource = Mutex<DeletionSource?>(nil)
     /// The backoff for early flushes that failed to free enough memory.
     let relief = Mutex(FlushBackoff())
     let repeated = Mutex(RepeatedSamples())

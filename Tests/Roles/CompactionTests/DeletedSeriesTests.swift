@@ -98,7 +98,10 @@ import Testing
         }
     }
 
-    private func withNode(_ body: (Node) async throws -> Void) async throws {
+    private func withNode(
+        isReplicated: Bool = false,
+        _ body: (Node) async throws -> Void
+    ) async throws {
         let folder = FileManager.default.temporaryDirectory.appending(
             path: "engram-deleted-\(UUID())"
         )
@@ -109,7 +112,8 @@ import Testing
                 count: 1,
                 in: folder.path,
                 store: place.store,
-                now: Self.now
+                now: Self.now,
+                isReplicated: isReplicated
             )
             defer { group.close() }
             let node = Node(place: place, group: group)
@@ -222,6 +226,25 @@ import Testing
                 node.ingester.log.earlierTrims[.anonymous] != nil && before.exemplars.count == 4
             )
             #expect(try await node.traces() == before)
+        }
+    }
+
+    @Test func `a flush stores samples again that only a block before the deletion has`()
+        async throws
+    {
+        try await withNode(isReplicated: true) { node in
+            let store = node.place.store
+            let deletion = try await store.order(["junk"], of: .anonymous, in: Self.untilNow)
+            try await node.ingester.storeSamples(of: .anonymous)
+            try await store.advance(deletion, to: .stored)
+            try await node.group.write(
+                ["__name__": "junk", "job": "junk"],
+                [(Self.now - 9, 1), (Self.now, 1)]
+            )
+            #expect(await node.ingester.flushAll().failures.isEmpty)
+            try await node.processDeletions()
+            let blocks = try await store.blocks(of: .anonymous, overlapping: .all)
+            #expect(blocks.reduce(0) { $0 + $1.sampleCount } == 4)
         }
     }
 

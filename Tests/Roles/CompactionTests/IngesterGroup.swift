@@ -1,5 +1,6 @@
 import ClusterInterface
 import EmbeddedStorage
+import HashRing
 import Ingestion
 import LocalFiles
 import MetricsModel
@@ -21,18 +22,23 @@ final class IngesterGroup: IngesterDirectory {
     }
 
     private let settings: IngestionSettings
+    private let isReplicated: Bool
     private let folder: String
     private let store: EmbeddedStore
     private let state: Mutex<State>
 
-    /// - Parameter now: Milliseconds since the Unix epoch; see ``advance(by:)``.
+    /// - Parameters:
+    ///   - now: Milliseconds since the Unix epoch; see ``advance(by:)``.
+    ///   - isReplicated: Whether a flush omits the series that it finds in the store, as it does in a cluster.
     init(
         count: Int,
         in folder: String,
         store: EmbeddedStore,
         now: Int64,
-        settings: IngestionSettings = IngestionSettings()
+        settings: IngestionSettings = IngestionSettings(),
+        isReplicated: Bool = false
     ) async throws {
+        self.isReplicated = isReplicated
         self.settings = settings
         self.folder = folder
         self.store = store
@@ -110,12 +116,14 @@ final class IngesterGroup: IngesterDirectory {
         var settings = settings
         // Small, so that restarts use checkpoints.
         settings.minimumLogPerCheckpoint = 500
+        let share = FlushShare(ring: HashRing(members: []) { _ in true }, instance: "")
         let ingester = Ingester(
             settings: settings,
             log: log,
             store: store,
             workers: InlineWorkers(),
-            now: { self.now }
+            now: { self.now },
+            flushShare: { [isReplicated] in isReplicated ? share : nil }
         )
         ingester.beginReplay()
         let start = try ingester.restore { try log.readCheckpoint($0) }?.start

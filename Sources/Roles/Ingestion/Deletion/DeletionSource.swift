@@ -12,6 +12,14 @@ struct DeletionSource: Sendable {
         try DeletionRules(await store.deletionsInForce(of: tenant, overlapping: .all), parse: parse)
     }
 
+    /// A deletion number that a block must have seen to keep all its samples in `range`.
+    ///
+    /// Pending requests are left out, because they apply to the samples in memory too.
+    func newestStored(of tenant: TenantID, overlapping range: TimeRange) async throws -> Int64 {
+        try await store.latestDeletions(of: tenant, overlapping: range)
+            .last { $0.phase != .ordered }?.number ?? .min
+    }
+
     /// The rules for a tenant's deletion requests with a number above `seen`; each request is treated as pending,
     /// whatever its phase.
     func missed(of tenant: TenantID, after seen: Int64) async throws -> DeletionRules {

@@ -17,15 +17,19 @@ extension Ingester {
         from store: any DeletionStore,
         parse: @escaping @Sendable (String) throws -> [LabelMatcher]
     ) {
-        deletionSource.withLock { $0 = DeletionSource(store: store, parse: parse) }
+        flusher.publisher.deletionSource.withLock {
+            $0 = DeletionSource(store: store, parse: parse)
+        }
     }
+
+    private var deletionSource: DeletionSource? { flusher.publisher.deletionSource.withLock { $0 } }
 
     public func storeSamples(of tenant: TenantID) async throws {
         // Refuse during the replay: samples that are still only in the log would be missed by the flush.
         let life = life
         guard life.takesReads else { throw IngesterError.notAcceptingReads(state: life.name) }
         if let head = heads.existing(tenant) {
-            let rules = try await deletionSource.withLock { $0 }?.pending(of: tenant)
+            let rules = try await deletionSource?.pending(of: tenant)
             let report = await flusher.flush([head], isUrgent: true) { _, _ in
                 // Start a new log segment while the head is locked. Then this flush stores every sample that the tenant
                 // has in the older segments.
@@ -47,7 +51,7 @@ extension Ingester {
     /// does nothing if that number is nil, which means that the ingester has missed no deletion.
     package func removeMissedDeletions() async throws {
         guard life.takesReads, let seen = flusher.publisher.deletionsSeen.withLock({ $0 }),
-            let source = deletionSource.withLock({ $0 })
+            let source = deletionSource
         else { return }
         let tenants = Set(heads.all.map(\.tenant) + flusher.trimmer.forgottenTenants)
         for tenant in tenants.sorted() {

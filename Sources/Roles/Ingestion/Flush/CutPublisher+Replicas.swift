@@ -2,6 +2,7 @@ internal import BlockFormat
 internal import ClusterInterface
 internal import HeadStorage
 internal import MetricsModel
+internal import Synchronization
 
 extension CutPublisher {
     /// Finds the series whose samples in one window of a cut are already in stored blocks.
@@ -20,9 +21,15 @@ extension CutPublisher {
         let unconfirmed = tenant.state.withLock { $0.unconfirmedBlocks }
         // Skip blocks in object storage, because a flush must not wait for the bucket. At worst, samples are stored
         // twice.
-        let blocks = try await store.blocks(of: tenant.tenant, overlapping: range).filter {
+        var blocks = try await store.blocks(of: tenant.tenant, overlapping: range).filter {
             range.start <= $0.range.start && $0.range.end <= range.end && $0.objectKey == nil
                 && !unconfirmed.contains($0.id)
+        }
+        // Skip blocks that a deletion may still rewrite. The cut's samples may have been sent again after that deletion,
+        // and must then stay. Read the deletions after the blocks, so that none is missed.
+        if !blocks.isEmpty, let source = deletionSource.withLock({ $0 }) {
+            let newest = try await source.newestStored(of: tenant.tenant, overlapping: range)
+            blocks.removeAll { $0.deletionsSeen < newest }
         }
         guard !blocks.isEmpty else { return [] }
         let own = try await digests(cut, window: window, before: range.end, of: tenant)

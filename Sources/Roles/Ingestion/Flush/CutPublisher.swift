@@ -16,6 +16,7 @@ final class CutPublisher: Sendable {
     /// The number of the newest deletion request that must not be applied to new blocks; see
     /// ``NewBlock/deletionsSeen``.
     let deletionsSeen = Mutex<Int64?>(nil)
+    let deletionSource = Mutex<DeletionSource?>(nil)
 
     init(
         settings: IngestionSettings,
