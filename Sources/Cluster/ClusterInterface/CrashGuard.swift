@@ -56,16 +56,11 @@ package final class CrashGuard: Sendable {
 
     /// Runs work, unless it is suspended.
     ///
-    /// - Parameters:
-    ///   - name: Identifies the work, even across restarts; it must not contain tabs or line breaks.
-    ///   - evenIfSuspended: Whether to run suspended work too. A further crash still lengthens the wait.
+    /// - Parameter name: Identifies the work, even across restarts; it must not contain tabs or line breaks.
     /// - Throws: ``Quarantined``, or the error of the work.
-    package func run<Value>(
-        _ name: String,
-        evenIfSuspended: Bool = false,
-        _ work: () async throws -> Value
-    ) async throws -> Value {
-        try begin(name, evenIfSuspended: evenIfSuspended)
+    package func run<Value>(_ name: String, _ work: () async throws -> Value) async throws -> Value
+    {
+        try begin(name)
         var hasSucceeded = false
         defer { end(name, hasSucceeded: hasSucceeded) }
         let value = try await work()
@@ -73,11 +68,11 @@ package final class CrashGuard: Sendable {
         return value
     }
 
-    private func begin(_ name: String, evenIfSuspended: Bool) throws(Quarantined) {
+    private func begin(_ name: String) throws(Quarantined) {
         let now = now()
         try entries.withLock { entries throws(Quarantined) in
             // Ignore a wait beyond the maximum, which can only result from a clock that was set back.
-            if !evenIfSuspended, let entry = entries[bytesOf: name], now < entry.notBefore,
+            if let entry = entries[bytesOf: name], now < entry.notBefore,
                 entry.notBefore <= now + Self.wait.longest
             {
                 throw Quarantined(

@@ -148,10 +148,12 @@ package final class MemberLifecycle: Sendable {
                         case .setDeletionsSeen(let number): participant.setDeletionsSeen(number)
                         case .register, .heartbeat, .unregister: storeFeed.yield(effect)
                         case .replayLog: group.addTask { [self] in await replayLog() }
+                        case .flushEverything where phase == .flushing:
+                            runState.needsStore = participant.hasUnstoredSamples
+                            group.addTask { [self] in await flushToLeave() }
                         case .flushEverything:
-                            let isLeaving = phase == .flushing
-                            runState.needsStore = !isLeaving || participant.hasUnstoredSamples
-                            group.addTask { [self] in await flushEverything(isLeaving: isLeaving) }
+                            runState.needsStore = true
+                            group.addTask { [self] in await restore() }
                         case .stop(let reason):
                             await end(runState, reason)
                             return reason
@@ -250,21 +252,34 @@ package final class MemberLifecycle: Sendable {
     /// Retries the flush until all samples are stored.
     ///
     /// If the task is cancelled first, the remaining samples stay in the log.
-    private func flushEverything(isLeaving: Bool) async {
-        // Back off for longer if the ingester is not leaving. It may then still accept writes, so frequent attempts
-        // would store many small blocks for every tenant.
-        let longest = isLeaving ? Self.flushPause : Self.longestFlushPause
-        let backoff = Backoff(first: Self.flushPause, longest: longest)
-        var failures = 0
+    private func flushToLeave() async {
         while !(await participant.flushAll()) {
-            failures += 1
-            let pause = backoff.wait(afterFailures: failures)
-            guard (try? await clock.sleep(pause)) != nil else { return }
+            guard (try? await clock.sleep(Self.flushPause)) != nil else { return }
         }
-        for _ in 0..<Self.gapPauses where isLeaving && gaps.gap != nil {
+        for _ in 0..<Self.gapPauses where gaps.gap != nil {
             guard (try? await clock.sleep(Self.flushPause)) != nil else { return }
         }
         feed.yield(.event(.flushed))
+    }
+
+    /// Applies missed deletions, and then keeps retrying the tenants whose flush has failed.
+    ///
+    /// The ingester returns to service without waiting for these tenants.
+    private func restore() async {
+        // Back off, because the ingester accepts writes meanwhile, and frequent attempts would store many small blocks.
+        let backoff = Backoff(first: Self.flushPause, longest: Self.longestFlushPause)
+        var failures = 0
+        func pause() async -> Bool {
+            failures += 1
+            return (try? await clock.sleep(backoff.wait(afterFailures: failures))) != nil
+        }
+        while !(await participant.restore()) {
+            guard await pause() else { return }
+        }
+        feed.yield(.event(.flushed))
+        while participant.deletionsSeenByUnrestored != nil, await pause() {
+            _ = await participant.restore()
+        }
     }
 
     /// Makes one call to the store.
@@ -279,6 +294,9 @@ package final class MemberLifecycle: Sendable {
         case .heartbeat(let member):
             var row = gaps.described(member, unstoredAge: participant.unstoredAge)
             row.stalled = participant.stalledFlushes
+            // Keep the number in the row while any tenant needs it, so that the ingester restores again after a crash.
+            row.deletionsSeen = [member.deletionsSeen, participant.deletionsSeenByUnrestored]
+                .compactMap(\.self).min()
             return await outcome(for: member) { [row] in
                 try await store.heartbeat(row)
                 feed.yield(.announced(row.state))

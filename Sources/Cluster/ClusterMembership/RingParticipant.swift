@@ -28,6 +28,16 @@ package protocol RingParticipant: Sendable {
     /// See ``RingMembership/Effect/setDeletionsSeen(_:)``.
     func setDeletionsSeen(_ number: Int64?)
 
+    /// The newest deletion that the tenants which ``restore()`` has left behind have seen; nil if there are none.
+    var deletionsSeenByUnrestored: Int64? { get }
+
+    /// Flushes the samples that missed deletions may cover, and applies these deletions.
+    ///
+    /// A tenant whose flush fails is left behind, and its reads are refused until a later call succeeds.
+    ///
+    /// - Returns: Whether each tenant is now either restored or left behind.
+    func restore() async -> Bool
+
     /// Rebuilds the memory from the log of the last run.
     ///
     /// - Returns: Whether the whole log was read. If it cannot be read, the ingester never answers queries.

@@ -59,6 +59,8 @@ public struct RingMembership: Sendable {
         case readOnlyRequested(Bool)
         case stopRequested
         /// Everything that was in memory at the time of ``Effect/flushEverything`` is in blocks.
+        ///
+        /// In ``Phase/restoring``, tenants whose flush has failed may be left over if the ingester refuses their reads.
         case flushed
         case unregistered
     }

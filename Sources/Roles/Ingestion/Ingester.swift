@@ -101,11 +101,6 @@ public final class Ingester: IngesterClient {
         journal.lifecycle.withLock { $0 = life }
     }
 
-    /// Sets the deletion number that new blocks are marked with; see ``NewBlock/deletionsSeen``.
-    public func setDeletionsSeen(_ number: Int64?) {
-        flusher.publisher.deletionsSeen.withLock { $0 = number }
-    }
-
     /// Information about the samples that earlier runs have stored.
     var past: StoredPast { storedBefore.withLock { $0 } }
 

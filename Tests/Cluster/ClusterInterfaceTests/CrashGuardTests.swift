@@ -44,20 +44,6 @@ import Testing
         #expect(machine.file.withLock { $0 } == nil)
     }
 
-    @Test func `suspended work runs if the caller insists, and a success ends the pause`()
-        async throws
-    {
-        let machine = Machine()
-        for _ in 0..<2 { try await machine.die(during: "flush") }
-        let process = machine.start()
-        await #expect(throws: CancellationError.self) {
-            try await process.run("flush", evenIfSuspended: true) { throw CancellationError() }
-        }
-        await #expect(throws: CrashGuard.Quarantined.self) { try await process.run("flush") {} }
-        #expect(try await process.run("flush", evenIfSuspended: true) { 1 } == 1)
-        #expect(machine.file.withLock { $0 } == nil)
-    }
-
     @Test func `work that fails is no death, and a damaged file sets nothing aside`() async throws {
         let machine = Machine()
         machine.file.withLock { $0 = "flush\t-1\trunning\t0\n\u{0}\n\t\t" }

@@ -29,6 +29,10 @@ import Testing
 
         func setDeletionsSeen(_ number: Int64?) {}
 
+        var deletionsSeenByUnrestored: Int64? { nil }
+
+        func restore() async -> Bool { await flushAll() }
+
         func replayLog() async -> Bool {
             log.withLock { $0.append("replay") }
             return true

@@ -69,6 +69,43 @@ import Testing
         }
     }
 
+    @Test(arguments: [false, true])
+    func `an ingester that has missed deletions serves all tenants but the stalled one`(
+        restarts: Bool
+    ) throws {
+        try Scenario.play(settings: Self.real) { scenario in
+            let (stalled, returning) = (scenario.cluster.clients[1], scenario.ingesters[0])
+            #expect(scenario.succeeds { await stalled.write(tries: 4) })
+            returning.crash()
+            try scenario.wait(atMost: 400) { scenario.ring.count == 2 }
+            // Each call deletes one random series.
+            for _ in 0..<5 {
+                _ = scenario.cluster.perform(withinSeconds: 90) { await stalled.delete() }
+            }
+            try scenario.wait(atMost: 900) {
+                scenario.database.deletions.allSatisfy { $0.phase == .done }
+            }
+            scenario.cluster.refusedTenants[returning.name] = stalled.tenant
+            returning.start()
+            try scenario.waitUntilReady()
+            if restarts {
+                returning.crash()
+                returning.start()
+                try scenario.waitUntilReady()
+            }
+            #expect(scenario.query(as: stalled) == [true, true])
+            scenario.ingesters[1].crash()
+            #expect(scenario.query() == [true, true])
+            #expect(scenario.query(as: stalled) == [false, false])
+
+            scenario.cluster.refusedTenants = [:]
+            try scenario.wait {
+                scenario.database.members[returning.instance]?.member.deletionsSeen == nil
+            }
+            #expect(scenario.query(as: stalled) == [true, true])
+        }
+    }
+
     @Test func `a gap that stays open does not make ingesters flush other tenants again`() throws {
         try play { scenario, _ in
             scenario.ingesters[0].crash()

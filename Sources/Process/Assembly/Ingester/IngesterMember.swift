@@ -91,13 +91,32 @@ final class IngesterMember: RingParticipant {
     func setDeletionsSeen(_ number: Int64?) {
         node.ingester.setDeletionsSeen(number)
         guard number != nil else {
-            return logger.info(
-                "samples from before the restart are flushed; queriers ask this ingester again"
-            )
+            return logger.info("the missed deletions are applied; queriers ask this ingester again")
         }
         logger.warning(
             "samples were deleted while this ingester was away; queriers ask it again after a flush"
         )
+    }
+
+    var deletionsSeenByUnrestored: Int64? { node.ingester.deletionsSeenByUnrestored }
+
+    func restore() async -> Bool {
+        let before = Set(node.ingester.unrestoredTenants)
+        guard !(await reporting(node.ingester.flushForMissedDeletions).isAbandoned) else {
+            return false
+        }
+        let isRemoved = await removeMissedDeletions()
+        let after = Set(node.ingester.unrestoredTenants)
+        for tenant in after.subtracting(before).sorted() {
+            logger.warning(
+                "reads of a tenant are refused until its flush succeeds, because it may have deleted samples",
+                metadata: ["tenant": "\(tenant)"]
+            )
+        }
+        for tenant in before.subtracting(after).sorted() {
+            logger.info("reads of a tenant are accepted again", metadata: ["tenant": "\(tenant)"])
+        }
+        return isRemoved
     }
 
     func replayLog() async -> Bool {
@@ -117,7 +136,7 @@ final class IngesterMember: RingParticipant {
     }
 
     func flushAll() async -> Bool {
-        guard await reporting(node.ingester.flushAll) else { return false }
+        guard await reporting(node.ingester.flushAll).failures.isEmpty else { return false }
         return await removeMissedDeletions()
     }
 
@@ -125,14 +144,14 @@ final class IngesterMember: RingParticipant {
         _ = await reporting { await node.ingester.flush(olderThan: age) }
     }
 
-    /// Runs a flush, logs if it waits or fails, and returns whether it has stored everything.
-    private func reporting(_ flush: () async -> FlushReport) async -> Bool {
+    /// Runs a flush, and logs if it waits or fails.
+    private func reporting(_ flush: () async -> FlushReport) async -> FlushReport {
         let report = await withTaskGroup(of: Void.self) { group in
             defer { group.cancelAll() }
             group.addTask { await self.reportWaiting() }
             return await flush()
         }
-        guard !report.failures.isEmpty else { return true }
+        guard !report.failures.isEmpty else { return report }
         logger.warning(
             "not everything is flushed, trying again",
             metadata: [
@@ -140,7 +159,7 @@ final class IngesterMember: RingParticipant {
                 "error": "\(report.failures[0].cause)",
             ]
         )
-        return false
+        return report
     }
 
     /// Logs periodically that the flush is still waiting for the store, until the task is cancelled.

@@ -22,7 +22,7 @@ extension Ingester {
         }
     }
 
-    private var deletionSource: DeletionSource? { flusher.publisher.deletionSource.withLock { $0 } }
+    var deletionSource: DeletionSource? { flusher.publisher.deletionSource.withLock { $0 } }
 
     public func storeSamples(of tenant: TenantID) async throws {
         // Refuse during the replay: samples that are still only in the log would be missed by the flush.
@@ -45,24 +45,6 @@ extension Ingester {
         try await flusher.trimmer.trim(tenant)
     }
 
-    /// Removes what was deleted while the ingester was unavailable; call it after ``flushAll()``.
-    ///
-    /// It applies the deletion requests whose numbers are higher than the one passed to ``setDeletionsSeen(_:)``. It
-    /// does nothing if that number is nil, which means that the ingester has missed no deletion.
-    package func removeMissedDeletions() async throws {
-        guard life.takesReads, let seen = flusher.publisher.deletionsSeen.withLock({ $0 }),
-            let source = deletionSource
-        else { return }
-        let tenants = Set(heads.all.map(\.tenant) + flusher.trimmer.forgottenTenants)
-        for tenant in tenants.sorted() {
-            let rules = try await source.missed(of: tenant, after: seen)
-            guard rules.concern(.memory) else { continue }
-            if let head = heads.existing(tenant) { await removeDeleted(from: head, rules) }
-            if log.failureReason == nil { try await flusher.trimmer.trim(tenant) }
-        }
-        if log.failureReason == nil { try await journal.wait(for: log.rotate()) }
-    }
-
     /// The maximum number of exemplar removals, and of metadata removals, in one log record.
     private static let removalsPerRecord = 16_384
 
@@ -70,7 +52,7 @@ extension Ingester {
     ///
     /// A series is removed if it has no samples in memory and a deletion covers its newest sample. The metadata of a
     /// metric is removed only if the metric has no series left.
-    private func removeDeleted(from tenant: TenantHead, _ rules: DeletionRules) async {
+    func removeDeleted(from tenant: TenantHead, _ rules: DeletionRules) async {
         guard rules.concern(.memory) else { return }
         var deleted: [Fingerprint: [TimeRange]]
         var renumberings: UInt64

@@ -13,9 +13,7 @@ final class CutPublisher: Sendable {
     let workers: any WorkerPool
     let metrics: IngestionMetrics
     private let ledger: MemoryLedger
-    /// The number of the newest deletion request that must not be applied to new blocks; see
-    /// ``NewBlock/deletionsSeen``.
-    let deletionsSeen = Mutex<Int64?>(nil)
+    let missedDeletions = Mutex(MissedDeletions())
     let deletionSource = Mutex<DeletionSource?>(nil)
 
     init(
@@ -70,14 +68,7 @@ final class CutPublisher: Sendable {
         let windows = due.suffix(Self.windowsPerTurn)
         try await traced(.job("flush", of: tenant.tenant.name, isRare: true)) { span in
             let before = report
-            // The crash guard suspends a flush that has crashed the process repeatedly. Ignore the suspension while
-            // `deletionsSeen` is set, which means that this ingester has missed deletions. The ingester then answers no
-            // queries until it has flushed all tenants, so a suspension would keep it out of service just as a crash
-            // would.
-            try await settings.crashGuard.run(
-                "flush of tenant \(tenant.tenant)",
-                evenIfSuspended: deletionsSeen.withLock { $0 != nil }
-            ) {
+            try await settings.crashGuard.run("flush of tenant \(tenant.tenant)") {
                 try await publish(cut, windows: windows, of: tenant, part, report: &report)
             }
             span?.set("engram.blocks", report.blocks - before.blocks)
@@ -152,7 +143,7 @@ final class CutPublisher: Sendable {
                 span?.set("engram.block", "\(block.record.id)")
                 span?.set("engram.bytes", block.record.size)
                 tenant.state.withLock { _ = $0.unconfirmedBlocks.insert(block.record.id) }
-                try await publish(block)
+                try await publish(block, from: cut)
                 tenant.state.withLock { _ = $0.unconfirmedBlocks.remove(block.record.id) }
             }
             metrics.blocksFlushed.increment()
@@ -163,9 +154,10 @@ final class CutPublisher: Sendable {
         tenant.state.withLock { $0.exemplars.markStored(exemplars, stored) }
     }
 
-    private func publish(_ block: NewBlock) async throws {
+    private func publish(_ block: NewBlock, from cut: UInt64) async throws {
         var block = block
-        block.deletionsSeen = deletionsSeen.withLock { $0 }
+        let tenant = block.record.tenant
+        block.deletionsSeen = missedDeletions.withLock { $0.seen(by: cut, of: tenant) }
         do {
             try await store.publish(block)
         } catch StoreError.deleted(_, let newest) where block.deletionsSeen == nil {

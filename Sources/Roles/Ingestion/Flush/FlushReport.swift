@@ -9,6 +9,9 @@ public struct FlushReport: Sendable, Equatable {
     ///
     /// Their samples stay in memory and in the log.
     public var failures: [(tenant: TenantID, cause: String)] = []
+    /// Whether the flush gave up because the store was unavailable, so that ``failures`` may not list all tenants
+    /// that were left unflushed.
+    package var isAbandoned = false
     /// The trace span of the tenant that was flushed last, which is the largest tenant.
     ///
     /// The span is used as the exemplar of the flush duration metric.
@@ -19,6 +22,7 @@ public struct FlushReport: Sendable, Equatable {
         blocks += other.blocks
         samples += other.samples
         failures += other.failures
+        isAbandoned = isAbandoned || other.isAbandoned
     }
 
     public static func == (left: FlushReport, right: FlushReport) -> Bool {

@@ -145,7 +145,10 @@ struct Flusher: Sendable {
                 tenant.state.withLock { $0.backoff.noteFailure(at: now(), cause: "\(error)") }
                 guard case StoreError.unavailable = error else { continue }
                 failuresInARow += 1
-                if failuresInARow >= Self.patience { break }
+                if failuresInARow >= Self.patience {
+                    report.isAbandoned = true
+                    break
+                }
             }
         }
         // Do not trim during the replay. The heads are incomplete, so they cannot tell which log segments they still

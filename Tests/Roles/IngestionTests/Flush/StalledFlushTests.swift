@@ -38,18 +38,50 @@ import Testing
         #expect(ingester.unstoredAge == 4000 && ingester.stalledFlushes == nil)
     }
 
-    @Test func `a flush that is set aside runs if the ingester has missed deletions`() async throws
-    {
+    @Test func `missed deletions do not end the pause of a flush that is set aside`() async throws {
         let deaths = "flush of tenant anonymous\t1\trunning\t0\n"
         let ingester = Fixture {
             $0.ingestion.crashGuard = CrashGuard(text: deaths, now: { 0 }, save: { _ in })
         }.ingester
         let batch = WriteBatch(.anonymous, Fixture.labels(0), [(Fixture.start, 1)])
         _ = try await ingester.write(batch)
-        #expect(await ingester.flushAll().failures.map(\.tenant) == [.anonymous])
         ingester.setDeletionsSeen(0)
-        let report = await ingester.flushAll()
-        #expect(report.samples == 1 && report.failures.isEmpty)
+        #expect(await ingester.flushForMissedDeletions().samples == 0)
+        #expect(ingester.unrestoredTenants == [.anonymous])
+    }
+
+    @Test func `after missed deletions only a failing tenant stays marked and unreadable`()
+        async throws
+    {
+        let (ingester, stalled) = (fixture.ingester, try TenantID("stalled"))
+        func isReadable(_ tenant: TenantID) async -> Bool {
+            (try? await ingester.select(SelectRequest(tenant: tenant, matchers: [], range: .all)))
+                != nil
+        }
+        func restore() async throws {
+            _ = await ingester.flushForMissedDeletions()
+            try await ingester.removeMissedDeletions()
+        }
+        try await write([.anonymous, stalled], after: 0)
+        fixture.store.fail(for: [stalled])
+        ingester.setDeletionsSeen(7)
+        try await restore()
+        ingester.setDeletionsSeen(nil)
+        try await write([.anonymous, stalled], after: 1000)
+        #expect(await ingester.flushAll().failures.map(\.tenant) == [stalled])
+        try await restore()
+        #expect(await [isReadable(.anonymous), isReadable(stalled)] == [true, false])
+        #expect(ingester.deletionsSeenByUnrestored == 7)
+
+        fixture.store.fail(for: [])
+        try await restore()
+        #expect(await isReadable(stalled))
+        #expect(ingester.deletionsSeenByUnrestored == nil)
+        // Only the blocks with samples from before the return are marked.
+        for tenant in [.anonymous, stalled] {
+            let blocks = fixture.store.blocks.filter { $0.record.tenant == tenant }
+            #expect(blocks.map(\.deletionsSeen) == [7, nil])
+        }
     }
 
     @Test(arguments: [0, 1])

@@ -321,7 +321,7 @@ final class Client: @unchecked Sendable {
     /// Deletes old samples of one series.
     ///
     /// Waits first until no write of these samples can be in progress.
-    private func delete() async {
+    func delete() async {
         let number = simulator.chance.index(below: Self.lateSeries)
         let end = process.wallClock + 1
         let start = end - simulator.chance.number(in: 60_000...400_000)
