@@ -24,6 +24,12 @@ package struct MembershipSettings: Sendable {
     /// The time after which every process has read a change of the ring or a newly recorded data loss.
     package var propagationDelay: Duration { pollInterval * 2 }
 
+    /// The age in milliseconds beyond which a copy of the ring counts as outdated.
+    ///
+    /// It is half of the minute within which all writes to a dead ingester must have stopped, unless the ring is read so
+    /// rarely that a process with a working store would exceed it.
+    var outdatedRingAge: Int64 { max(.seconds(30), pollInterval * 3).milliseconds }
+
     var shared: SharedSettings {
         SharedSettings(
             replicationFactor: replicationFactor,

@@ -29,6 +29,8 @@ package final class RingWatch: IngesterDirectory {
         var readers: RingReaders?
         /// The uptime at the last read of the ring; nil before the first read.
         var readAt: Int64?
+        /// The uptime at which the ring came from the store; for a saved ring, it is before this process started.
+        var fetchedAt: Int64?
     }
 
     private struct Work {
@@ -45,6 +47,8 @@ package final class RingWatch: IngesterDirectory {
         var copies: (any StoreCopies)?
         /// The ring as last saved in `copies`; nil before the first read.
         var saved: RingCopy?
+        /// The uptime at which the time of a read was last saved in `copies`.
+        var timeSavedAt: Int64?
     }
 
     private let store: any RingStore
@@ -59,6 +63,8 @@ package final class RingWatch: IngesterDirectory {
 
     /// The polling interval while the watch waits for the tenants' limits to be loaded.
     private static let limitsPause = Duration.milliseconds(100)
+    /// The shortest time between two saves of the time at which the ring was read, in milliseconds.
+    private static let timeSaveInterval: Int64 = 8_000
 
     /// - Parameters:
     ///   - departed: Returns the members that have left the ring and have not returned; their heartbeat ages tell when
@@ -163,6 +169,35 @@ package final class RingWatch: IngesterDirectory {
         }
     }
 
+    /// The milliseconds since the ring was read from the store; nil unless they exceed
+    /// ``MembershipSettings/outdatedRingAge``.
+    package var outdatedAge: Int64? { age.flatMap { $0 > settings.outdatedRingAge ? $0 : nil } }
+
+    /// Whether another process, whose ring has this age in milliseconds, lost the store well before this one did.
+    ///
+    /// It is false during an outage of the store, because all processes then have rings of about the same age.
+    package func isAhead(ofRingAged other: Int64) -> Bool {
+        age.map { other > $0 + settings.outdatedRingAge } ?? false
+    }
+
+    /// Whether a ring of this age in milliseconds may route writes to a member that is dead or has been removed.
+    package func hasLostMember(within age: Int64) -> Bool {
+        let (members, readers) = known.withLock { ($0.members, $0.readers) }
+        return members.contains { $0.isSilent && $0.member.state.takesWrites }
+            || readers?.knownSince ?? .min > clock.wallClock - age
+    }
+
+    /// Whether a tenant's writes go to a shard that does not include the ingester `instance`.
+    package func isOutsideShard(of tenant: TenantID, _ instance: String) -> Bool {
+        let ring = ring
+        guard shards.areKnown, let writers = shards.writers(of: tenant, on: ring) else {
+            return false
+        }
+        return !writers.contains { ring.members[$0].instance == instance }
+    }
+
+    private var age: Int64? { known.withLock { $0.fetchedAt }.map { clock.uptime - $0 } }
+
     package func refresh() async throws {
         // Refresh an old copy of the ring, because it may lack new ingesters that already accept writes. Skip the
         // refresh before the first read, when there are no ingesters to ask.
@@ -180,7 +215,9 @@ package final class RingWatch: IngesterDirectory {
 
     private func poll() async {
         do {
-            for member in try await read() { await forget(member) }
+            let forgettable = try await read()
+            saveTime()
+            for member in forgettable { await forget(member) }
         } catch {
             if case StoreError.unavailable = error { restore() }
             note(.readingFailed(error, isKnown: known.withLock { $0.readAt != nil }))
@@ -226,6 +263,17 @@ package final class RingWatch: IngesterDirectory {
         }
     }
 
+    /// Saves when the ring was read, so that the next run knows how old the saved ring is.
+    private func saveTime() {
+        let now = clock.uptime
+        let copies = work.withLock { work -> (any StoreCopies)? in
+            if let last = work.timeSavedAt, now - last < Self.timeSaveInterval { return nil }
+            work.timeSavedAt = now
+            return work.copies
+        }
+        copies?.save(clock.wallClock, as: .ringTime)
+    }
+
     private func restore() {
         work.withLock { work in
             guard work.saved == nil, let copy = work.copies?.load(RingCopy.self, from: .ring) else {
@@ -234,12 +282,15 @@ package final class RingWatch: IngesterDirectory {
             work.saved = copy
             guard copy.settings == settings.shared else { return }
             work.observed.takePast(of: copy, wallClock: clock.wallClock)
+            let now = clock.wallClock
+            let readTime = min(max(0, work.copies?.load(Int64.self, from: .ringTime) ?? now), now)
             // Give the restored ring an age of `propagationDelay`. It then counts as outdated, so each query tries to
             // refresh it.
             _ = take(
                 copy.members(heartbeatTimeout: settings.heartbeatTimeout.milliseconds),
                 by: &work.observed,
-                age: settings.propagationDelay
+                age: settings.propagationDelay,
+                fetchAge: now - readTime
             )
         }
     }
@@ -284,7 +335,8 @@ package final class RingWatch: IngesterDirectory {
     private func take(
         _ members: [RingMember],
         by observed: inout ObservedRing,
-        age: Duration = .zero
+        age: Duration = .zero,
+        fetchAge: Int64 = 0
     ) -> [RingMember] {
         let uptime = clock.uptime
         let changes = observed.take(
@@ -297,7 +349,8 @@ package final class RingWatch: IngesterDirectory {
             ring: observed.ring,
             members: observed.shownMembers,
             readers: observed.readers,
-            readAt: uptime - age.milliseconds
+            readAt: uptime - age.milliseconds,
+            fetchedAt: uptime - fetchAge
         )
         // Return the old snapshot from the closure, so that its memory is freed after the lock is released.
         _ = known.withLock { known in

@@ -12,6 +12,8 @@ struct Payload: Sendable {
     /// The ``TraceMessage``, with its prefix, that may be sent before this message; set only for a write that is
     /// traced.
     var trace: ByteBuffer?
+    /// The age that a ``RingAgeMessage`` may send before this message; set only for a write.
+    var ringAge: Int64?
 
     init(bytes: ByteBuffer) { self.bytes = bytes }
 

@@ -83,6 +83,7 @@ package struct RingIngester: Sendable {
             gaps.take(observed)
             memory?.take(observed.members)
         }
+        node.ingester.admitWrites { [weak watch] in try Self.checkRing(of: $0, against: watch) }
         readiness.set(RingMemberService.condition, .notReady(reason: "reading the log"))
         let lifecycle = MemberLifecycle(
             Self.membership(of: member, builder),
@@ -165,6 +166,23 @@ package struct RingIngester: Sendable {
                     )
                 }
             }
+        )
+    }
+
+    /// Refuses a write whose sender may count a dead or removed ingester towards its quorum.
+    ///
+    /// Such an ingester may only be cut off from the store, like the sender, and may still acknowledge writes. Queries do
+    /// not count it once it is removed from the ring, so they could miss the samples.
+    private static func checkRing(
+        of batch: WriteBatch,
+        against watch: RingWatch?
+    ) throws(IngesterError) {
+        guard let age = batch.ringAge, let watch, watch.isAhead(ofRingAged: age),
+            watch.hasLostMember(within: age)
+        else { return }
+        throw .notAcceptingWrites(
+            state:
+                "on a ring that has lost an ingester, and the sender has not read the ring from the database for \(age / 1000) s"
         )
     }
 

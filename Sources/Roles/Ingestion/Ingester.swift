@@ -1,7 +1,7 @@
 public import ClusterInterface
 internal import CoreMetrics
 internal import HeadStorage
-package import MetricsModel
+internal import MetricsModel
 internal import Scheduling
 internal import Synchronization
 internal import Telemetry
@@ -133,9 +133,9 @@ public final class Ingester: IngesterClient {
         callbacks.withLock { $0 }.compareStamp(lastSeen)
     }
 
-    /// Sets a check that each write has to pass before it is stored.
-    package func admitWrites(with admit: @escaping @Sendable (TenantID) async throws -> Void) {
-        callbacks.withLock { $0.admitWrite = admit }
+    /// Adds a check that each write has to pass before it is stored.
+    package func admitWrites(with admit: @escaping @Sendable (WriteBatch) async throws -> Void) {
+        callbacks.withLock { $0.writeChecks.append(Callbacks.WriteCheck(admit: admit)) }
     }
 
     package func observeMissedWrites(_ body: @escaping @Sendable (_ instance: String) -> Void) {
@@ -147,8 +147,8 @@ public final class Ingester: IngesterClient {
     }
 
     public func write(_ batch: WriteBatch) async throws -> WriteAnswer {
-        if batch.withdrawnReceipt == nil, let admit = callbacks.withLock({ $0 }).admitWrite {
-            try await admit(batch.tenant)
+        if batch.withdrawnReceipt == nil {
+            for check in callbacks.withLock({ $0.writeChecks }) { try await check.admit(batch) }
         }
         let life = life
         // A stopping ingester still accepts withdrawals, so that its last writes can be withdrawn until they are
@@ -306,5 +306,9 @@ public final class Ingester: IngesterClient {
 private struct Callbacks {
     var compareStamp: @Sendable (Int64) -> Int64 = { _ in 0 }
     var onMissedWrites: @Sendable (String) -> Void = { _ in }
-    var admitWrite: (@Sendable (TenantID) async throws -> Void)?
+    var writeChecks: [WriteCheck] = []
+
+    struct WriteCheck {
+        let admit: @Sendable (WriteBatch) async throws -> Void
+    }
 }

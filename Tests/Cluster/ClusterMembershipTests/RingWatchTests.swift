@@ -106,17 +106,17 @@ import Testing
         #expect(watch.readers().members.count == 6)
     }
 
-    /// Keeps the last saved value in memory.
+    /// Keeps the copies in memory.
     private final class Copies: StoreCopies {
-        private let bytes = Mutex<Data?>(nil)
+        private let bytes = Mutex<[StoreCopyName: Data]>([:])
 
         func save(_ value: (some Encodable)?, as name: StoreCopyName) {
             let encoded = try? JSONEncoder().encode(value)
-            bytes.withLock { $0 = encoded }
+            bytes.withLock { $0[name] = encoded }
         }
 
         func load<Value: Decodable>(_ type: Value.Type, from name: StoreCopyName) -> Value? {
-            bytes.withLock { $0 }.flatMap { try? JSONDecoder().decode(type, from: $0) }
+            bytes.withLock { $0[name] }.flatMap { try? JSONDecoder().decode(type, from: $0) }
         }
     }
 
@@ -138,6 +138,22 @@ import Testing
             watch.keep(in: copies)
             await watch.run()
             #expect(Set(watch.readers().members.map(\.domain)).count == (minutes < 60 ? 6 : 3))
+        }
+    }
+
+    @Test func `a saved ring is as old as its last read from the store`() async throws {
+        let (copies, first, second) = (Copies(), watch(), watch())
+        first.keep(in: copies)
+        await first.run()
+        clock.advance(by: .seconds(30))
+        #expect(first.outdatedAge == nil)
+        clock.advance(by: .seconds(70))
+        store.setAway(true)
+        second.keep(in: copies)
+        await second.run()
+        for watch in [first, second] {
+            #expect(watch.outdatedAge == 100_000)
+            #expect(!watch.isAhead(ofRingAged: 130_000) && watch.isAhead(ofRingAged: 130_001))
         }
     }
 

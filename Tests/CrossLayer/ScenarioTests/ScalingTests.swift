@@ -85,39 +85,62 @@ import Testing
         }
     }
 
-    @Test(arguments: [12, 300] as [Int64])
-    func `the first stray write of a quiet tenant succeeds only once queries find it`(
-        retryDelay: Int64
-    ) throws {
+    /// Plays a story in which the distributors are cut off from the database, and have missed that a quiet tenant's
+    /// shard has moved back to its first ingesters.
+    private func playWithOutdatedShard(_ story: (Scenario, _ quiet: Client) throws -> Void) throws {
         try Scenario.play(ingestersPerZone: 2) { scenario in
             let quiet = scenario.cluster.clients[1]
-            func write() -> Bool { scenario.succeeds { await quiet.write(tries: 1) } }
             scenario.database.setShardSize(3, of: quiet.tenant)
             scenario.wait(300)
             try watchStrayWrites(of: scenario.ingesters, in: scenario)
             try compareShards(in: scenario)
-            #expect(write())
+            #expect(scenario.write(as: quiet))
             let shard = scenario.ingesters.filter {
                 $0.ingester?.newestTimes.contains { tenant, _ in tenant == quiet.tenant } == true
             }
             try #require(shard.count == 3)
             for member in shard { member.setReadOnly(true) }
             scenario.wait(30)
-            for distributor in scenario.cluster.distributors {
-                scenario.cluster.network.cut(from: distributor.name, to: "database", true)
-            }
+            scenario.cutFromDatabase(scenario.cluster.distributors.map(\.name))
             for member in shard { member.setReadOnly(false) }
             scenario.wait(400)
             #expect(scenario.flush())
             scenario.wait(30)
+            try story(scenario, quiet)
+            scenario.cluster.network.healAll()
+            scenario.wait(30)
+        }
+    }
+
+    @Test(arguments: [12, 300] as [Int64])
+    func `the first stray write of a quiet tenant succeeds only once queries find it`(
+        retryDelay: Int64
+    ) throws {
+        try playWithOutdatedShard { scenario, quiet in
             // This write must fail, because queries would not find it yet. `scenario.query` checks each result against
             // the acknowledged samples.
-            #expect(!write())
+            #expect(!scenario.write(as: quiet))
             #expect(scenario.query(as: quiet) == [true, true])
             scenario.wait(retryDelay)
-            #expect(write())
+            #expect(scenario.write(as: quiet))
             #expect(scenario.query(as: quiet) == [true, true])
-            scenario.cluster.network.healAll()
+        }
+    }
+
+    @Test(arguments: [false, true], [1, 30] as [Int64])
+    func `ingesters without the database accept only stray writes that they have announced`(
+        isAnnounced: Bool,
+        delay: Int64
+    ) throws {
+        try playWithOutdatedShard { scenario, quiet in
+            if isAnnounced {
+                #expect(!scenario.write(as: quiet))
+                scenario.wait(12)
+            }
+            scenario.cutFromDatabase(scenario.ingesters.map(\.name))
+            scenario.wait(delay)
+            #expect(scenario.write(as: quiet) == isAnnounced)
+            #expect(scenario.query(as: quiet) == [true, true])
         }
     }
 

@@ -77,7 +77,13 @@ struct Scenario {
     // MARK: Actions
 
     /// Sends one write, and returns whether it is acknowledged.
-    func write() -> Bool { succeeds { [client] in await client.write(tries: 1) } }
+    func write(as other: Client? = nil) -> Bool {
+        succeeds { [client] in await (other ?? client).write(tries: 1) }
+    }
+
+    func cutFromDatabase(_ processes: [String]) {
+        for name in processes { cluster.network.cut(from: name, to: "database", true) }
+    }
 
     /// Queries the last `seconds` seconds through each running querier, and returns whether each query succeeded.
     func query(last seconds: Int64 = 36_000, as other: Client? = nil) -> [Bool] {

@@ -1,4 +1,5 @@
 import Assembly
+import ClusterInterface
 import ClusterMembership
 import HashRing
 import Ingestion

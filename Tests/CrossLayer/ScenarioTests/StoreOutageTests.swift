@@ -1,5 +1,7 @@
 import Assembly
 import ClusterInterface
+import ClusterMembership
+import HashRing
 import Ingestion
 import Testing
 
@@ -89,6 +91,42 @@ import Testing
             scenario.wait(10)
             let seconds = (cluster.simulator.wallClock - start) / 1000
             #expect(scenario.query(last: seconds).first == false)
+            cluster.network.healAll()
+            scenario.wait(30)
+        }
+    }
+
+    /// The write could be acknowledged by the first two ingesters alone, and the query asks only the third.
+    @Test func `an ingester that is cut off and removed does not count towards a quorum`() throws {
+        try Scenario.play { scenario in
+            let (cluster, distributors) = (
+                scenario.cluster, scenario.cluster.distributors.map(\.name)
+            )
+            scenario.cutFromDatabase(distributors + [scenario.ingesters[0].name])
+            try scenario.wait(atMost: 400) { scenario.ring.count == 2 }
+            for name in distributors {
+                cluster.network.cut(from: name, to: scenario.ingesters[2].name, true)
+            }
+            #expect(!scenario.write())
+            scenario.ingesters[1].crash()
+            #expect(scenario.query() == [true, true])
+            cluster.network.healAll()
+            scenario.ingesters[1].start()
+            try scenario.waitUntilReady()
+            scenario.wait(30)
+            #expect(scenario.write())
+        }
+    }
+
+    @Test func `writes continue if the database fails while an ingester is dead`() throws {
+        try Scenario.play { scenario in
+            let cluster = scenario.cluster
+            scenario.ingesters[0].crash()
+            let watch = try #require(scenario.ingesters[1].node).watch
+            try scenario.wait { watch.members.contains { $0.isSilent } }
+            scenario.cutFromDatabase(Array(cluster.servers.keys))
+            scenario.wait(300)
+            #expect(scenario.write())
             cluster.network.healAll()
             scenario.wait(30)
         }

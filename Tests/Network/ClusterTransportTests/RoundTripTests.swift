@@ -33,6 +33,24 @@ import Testing
         #expect(arrived.hasSameBits(as: batch))
     }
 
+    @Test func `the age of the ring arrives with its batch, also with the first one`() async throws
+    {
+        let ages: [Int64?] = [31_000, nil, .max]
+        let received = Mutex<[Int64?]>([])
+        let ingester = FakeIngester(write: { batch in
+            received.withLock { $0.append(batch.ringAge) }
+            return WriteAnswer()
+        })
+        try await Loopback.withPair(ingester) { client, _ in
+            for age in ages {
+                var batch = WriteBatch(tenant: .anonymous)
+                batch.ringAge = age
+                _ = try await client.write(batch)
+            }
+        }
+        #expect(received.withLock { $0 } == ages)
+    }
+
     @Test func `reads arrive as they were asked and answered`() async throws {
         let request = SelectRequest(
             tenant: try TenantID("team-a"),

@@ -10,6 +10,8 @@ package protocol StoreCopies: Sendable {
 /// The parts of the store of which a process keeps copies.
 package enum StoreCopyName: String, CaseIterable, Sendable {
     case ring, limits, tokens, elections, deletions, rules
+    /// The approximate time at which the process last read the ring, in milliseconds since the Unix epoch.
+    case ringTime
     /// The log stamp of each ingester; see ``IngesterClient/logStamp(lastSeen:)``.
     ///
     /// The stamps are saved locally while the store is unavailable, because heartbeats then cannot write them to the

@@ -24,6 +24,8 @@ package final class RemoteIngesterClient: IngesterClient {
     private let toldMismatch = Mutex(false)
     /// Whether the server of the current stream knows ``TraceMessage``.
     private let takesTraces = Atomic(false)
+    /// Whether the server of the current stream knows ``RingAgeMessage``.
+    private let takesRingAges = Atomic(false)
 
     /// - Parameters:
     ///   - identity: The ingester that has to answer; nil accepts any ingester at the address.
@@ -122,6 +124,7 @@ package final class RemoteIngesterClient: IngesterClient {
         takesTraces.store(false, ordering: .relaxed)
         var headers = headers
         headers.add(name: IngesterMethod.withdrawalsHeader, value: "1")
+        headers.add(name: RingAgeMessage.header, value: "1")
         if !settings.writesForClients {
             headers.add(name: IngesterMethod.ownWritesHeader, value: "1")
         }
@@ -130,8 +133,9 @@ package final class RemoteIngesterClient: IngesterClient {
                 call in
                 await call.onLoop {
                     await withTaskGroup(of: Void.self) { sending in
-                        sending.addTask { await self.send(on: call) }
-                        let result = await self.receive(call)
+                        let begun = StopSignal()
+                        sending.addTask { await self.send(on: call, begun: begun) }
+                        let result = await self.receive(call, begun: begun)
                         // Abandon the call, or the sending task could keep waiting for a server that has stopped
                         // reading.
                         call.abandon()
@@ -147,9 +151,19 @@ package final class RemoteIngesterClient: IngesterClient {
     }
 
     /// Sends writes until no more may be sent on this stream.
-    private func send(on call: RPCCall) async {
+    ///
+    /// - Parameter begun: Is set when the headers of the response have arrived.
+    private func send(on call: RPCCall, begun: StopSignal) async {
         do {
             while let payload = await pushes.nextPayload() {
+                if let age = payload.ringAge {
+                    // Wait for the server's headers, because the batch must not go without the age if the server takes it.
+                    await begun.wait()
+                    guard begun.isSet else { return }
+                    if takesRingAges.load(ordering: .relaxed) {
+                        try await call.send(Payload(RingAgeMessage(age: age)))
+                    }
+                }
                 if let trace = payload.trace, takesTraces.load(ordering: .relaxed) {
                     try await call.send(Payload(bytes: trace))
                 }
@@ -161,11 +175,13 @@ package final class RemoteIngesterClient: IngesterClient {
         }
     }
 
-    private func receive(_ call: RPCCall) async -> (opened: Bool, cause: String) {
+    private func receive(_ call: RPCCall, begun: StopSignal) async -> (opened: Bool, cause: String)
+    {
         do {
             let headers = try await call.headers()
             positions?.learn(from: headers)
             takesTraces.store(headers.contains(name: TraceMessage.header), ordering: .relaxed)
+            takesRingAges.store(headers.contains(name: RingAgeMessage.header), ordering: .relaxed)
             if let mismatch = ProtocolVersion.mismatch(headers) {
                 report(mismatch)
                 return (false, mismatch)
@@ -173,6 +189,7 @@ package final class RemoteIngesterClient: IngesterClient {
         } catch {
             return (false, Self.cause(of: error))
         }
+        begun.set()
         pushes.connected()
         logger.info("ingester connected")
         let cause: String

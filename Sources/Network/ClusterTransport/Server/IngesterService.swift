@@ -37,6 +37,9 @@ struct IngesterService: CallService {
         if method == .write {
             let takesTraces = TraceSpan.isEnabled
             if takesTraces { start.add(name: TraceMessage.header, value: "1") }
+            if headers.contains(name: RingAgeMessage.header) {
+                start.add(name: RingAgeMessage.header, value: "1")
+            }
             call.begin(start, isUrgent: true)
             let receiver = PushReceiver(
                 ingester: ingester,

@@ -47,9 +47,14 @@ struct PushReceiver: Sendable {
         try await withThrowingTaskGroup(of: Int.self) { group in
             var (running, runningSize) = (0, 0)
             var nextTrace = TraceHeaders()
+            var nextRingAge: Int64?
             while let payload = try await call.message() {
                 if takesTraces, payload.kind == TraceMessage.kind {
                     nextTrace = try Self.message(TraceMessage.self, in: payload).headers
+                    continue
+                }
+                if payload.kind == RingAgeMessage.kind {
+                    nextRingAge = try Self.message(RingAgeMessage.self, in: payload).age
                     continue
                 }
                 let size = payload.size
@@ -60,7 +65,7 @@ struct PushReceiver: Sendable {
                     runningSize -= ended
                 }
                 let message = try Self.message(PushMessage.self, in: payload)
-                let trace = nextTrace
+                let (trace, ringAge) = (nextTrace, nextRingAge.take())
                 nextTrace = TraceHeaders()
                 running += 1
                 runningSize += size
@@ -69,7 +74,9 @@ struct PushReceiver: Sendable {
                     size <= Self.smallSize
                     ? shortWorkExecutors(tenant) : executors(tenant) ?? globalConcurrentExecutor
                 group.addTask(executorPreference: executor) {
-                    try await call.send(Payload(await reply(to: message, in: trace)))
+                    try await call.send(
+                        Payload(await reply(to: message, ringAge: ringAge, in: trace))
+                    )
                     return size
                 }
             }
@@ -77,9 +84,14 @@ struct PushReceiver: Sendable {
         }
     }
 
-    private func reply(to message: PushMessage, in trace: TraceHeaders) async -> PushReply {
+    private func reply(
+        to message: PushMessage,
+        ringAge: Int64?,
+        in trace: TraceHeaders
+    ) async -> PushReply {
         var batch = message.batch
         batch.isFromClient = isFromClients
+        batch.ringAge = ringAge
         do {
             let span = TraceSpan.call(
                 IngesterMethod.write.spanName,

@@ -13,6 +13,8 @@ final class StrayWriteGate: Sendable {
     private struct State {
         /// Whether the last read of the ring has succeeded.
         var hasStore = false
+        /// The time of the last read of the ring.
+        var readAt: Int64 = 0
         /// The tenants whose queries are known to include this ingester; cleared at each read of the ring.
         var asking: Set<TenantID> = []
         /// The period for which the gate has held the lease without interruption, up to the last renewal.
@@ -32,9 +34,11 @@ final class StrayWriteGate: Sendable {
     init(on watch: RingWatch, _ builder: RoleBuilder) {
         (self.watch, instance, clock) = (watch, builder.settings.instanceID, builder.clock)
         leases = ShardLeases(builder)
-        watch.observe { [weak self] event in
+        watch.observe { [weak self, clock] event in
             self?.state.withLock { state in
-                if case .read = event { (state.hasStore, state.asking) = (true, []) }
+                if case .read = event {
+                    (state.hasStore, state.readAt, state.asking) = (true, clock.uptime, [])
+                }
                 if case .readingFailed = event { state.hasStore = false }
             }
         }
@@ -52,30 +56,56 @@ final class StrayWriteGate: Sendable {
         try await leases.announce(ShardLeases.strayDigest)
         state.withLock { state in
             let now = clock.uptime
-            state.announced = (announcedSince(state) ?? now)...now
+            state.announced = (announcedSince(state, at: now) ?? now)...now
         }
     }
 
-    /// Throws if queries of the tenant may still skip this ingester.
-    ///
-    /// While the store is unavailable, all writes are admitted. This ingester cannot read the ring then, and the writer
-    /// may have a newer ring in which this ingester belongs to the tenant's shard.
-    func admit(_ tenant: TenantID) async throws(IngesterError) {
-        guard state.withLock({ $0.hasStore && !$0.asking.contains(tenant) }), isSkipped(by: tenant)
-        else { return }
-        let since = state.withLock { announcedSince($0) }
-        // Queriers read the leases once per `leases.interval`, and rely on one read for at most two intervals; see
-        // `ShardRounds`. If the lease has been held for longer than that, no querier skips this ingester any more.
-        if let since, clock.uptime - since > 2 * leases.interval.milliseconds { return }
+    /// Throws if queries of the batch's tenant may still skip this ingester.
+    func admit(_ batch: WriteBatch) async throws(IngesterError) {
+        let tenant = batch.tenant
+        let (hasStore, isAsked) = state.withLock { ($0.hasStore, $0.asking.contains(tenant)) }
+        guard hasStore else { return try admitWithoutStore(batch) }
+        guard !isAsked, isSkipped(by: tenant) else { return }
+        let since = state.withLock { announcedSince($0, at: clock.uptime) }
+        if let since, hasReachedQueriers(announcedAt: since) { return }
         if since == nil {
-            guard (try? await watch.refreshNow()) != nil, isSkipped(by: tenant),
-                (try? await announce()) != nil
-            else { return }
+            do {
+                try await watch.refreshNow()
+                guard isSkipped(by: tenant) else { return }
+                try await announce()
+            } catch {
+                return try admitWithoutStore(batch)
+            }
         }
+        try refuse("outside the tenant's shard, and queriers will ask it only in a few seconds")
+    }
+
+    /// Refuses a stray write that cannot be announced, if the sender's ring is much older than this ingester's.
+    ///
+    /// Other writes are admitted even if they look stray, because the sender may have a newer ring in which this
+    /// ingester belongs to the tenant's shard.
+    private func admitWithoutStore(_ batch: WriteBatch) throws(IngesterError) {
+        guard let age = batch.ringAge, watch.isAhead(ofRingAged: age),
+            watch.isOutsideShard(of: batch.tenant, instance)
+        else { return }
+        // A lease that was held at the last heartbeat needs no renewal. That heartbeat says that later samples may be
+        // unflushed, so queriers keep asking all ingesters.
+        let since = state.withLock { announcedSince($0, at: $0.readAt) }
+        if let since, hasReachedQueriers(announcedAt: since) { return }
+        try refuse("outside the tenant's shard, and cannot tell queriers so without the database")
+    }
+
+    /// Whether no querier skips this ingester any more, if the lease has been held since `time`.
+    ///
+    /// Queriers read the leases once per `leases.interval`, and rely on one read for at most two intervals; see
+    /// `ShardRounds`.
+    private func hasReachedQueriers(announcedAt time: Int64) -> Bool {
+        clock.uptime - time > 2 * leases.interval.milliseconds
+    }
+
+    private func refuse(_ reason: String) throws(IngesterError) {
         state.withLock { $0.refusedAt = clock.uptime }
-        throw .notAcceptingWrites(
-            state: "outside the tenant's shard, and queriers will ask it only in a few seconds"
-        )
+        throw .notAcceptingWrites(state: reason)
     }
 
     private func isSkipped(by tenant: TenantID) -> Bool {
@@ -86,12 +116,12 @@ final class StrayWriteGate: Sendable {
         return false
     }
 
-    /// The time since which the gate has held the lease without interruption; nil if it holds none, or if the lease may
-    /// expire soon.
-    private func announcedSince(_ state: State) -> Int64? {
+    /// The time since which the gate has held the lease without interruption; nil if it held none at `time`, or if the
+    /// lease was about to expire then.
+    private func announcedSince(_ state: State, at time: Int64) -> Int64? {
         let validity = (leases.interval * ShardRounds.leaseRounds / 2).milliseconds
         return state.announced.flatMap {
-            clock.uptime - $0.upperBound < validity ? $0.lowerBound : nil
+            time - $0.upperBound < validity ? $0.lowerBound : nil
         }
     }
 }

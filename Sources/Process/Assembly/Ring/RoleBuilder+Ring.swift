@@ -34,12 +34,17 @@ extension RoleBuilder {
         watch.checkTiming()
         watch.keep(in: copies)
         ringMemory?.keep(in: copies)
+        let ringAge: @Sendable () -> Int64? = { [weak watch] in watch?.outdatedAge }
         watch.observe { [ringMemory] event in
             report.note(event)
             guard case .read(let observed, let movesSeries) = event else { return }
             ringMemory?.take(observed.members)
             transport.retain(only: observed.members)
-            if movesSeries { targets.replace(WriteTargets(ring: observed.ring, client: client)) }
+            if movesSeries {
+                var all = WriteTargets(ring: observed.ring, client: client)
+                all.ringAge = ringAge
+                targets.replace(all)
+            }
             states.record(observed.shownMembers, toleratedFailures: observed.failureMargin.count)
         }
         readiness.set(RingReport.condition, .notReady(reason: "the ring has not been read yet"))

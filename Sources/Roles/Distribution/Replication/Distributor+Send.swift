@@ -119,8 +119,7 @@ extension Distributor {
     ) async {
         let target = plan.targets[index]
         do {
-            let client = destinations.clients[target.member]
-            let answer = try await client.write(target.batch)
+            let answer = try await destinations.write(target.batch, to: target.member)
             var refused = try plan.refusals(in: answer, to: target, of: write)
             var introduced = target.rowsWithKey.map {
                 write.fingerprints[target.requestRow(Int($0))]
@@ -128,7 +127,7 @@ extension Distributor {
             if !answer.unknownRows.isEmpty {
                 let resent = target.resend(answer.unknownRows, of: write)
                 metrics.count(resentSeries: answer.unknownRows.count)
-                let second = try await client.write(resent.batch)
+                let second = try await destinations.write(resent.batch, to: target.member)
                 guard second.unknownRows.isEmpty else { throw AnswerError.stillUnknown }
                 refused += try plan.refusals(in: second, to: resent, of: write)
                 introduced += resent.batch.fingerprints

@@ -79,6 +79,7 @@ struct RecordedMessage: Sendable, CustomTestStringConvertible {
                     SampleChange(range: TimeRange(start: 0, end: 600_000), number: 7),
                 ]
             ),
+            RecordedMessage("ring-age", RingAgeMessage(age: 31_000)),
             RecordedMessage("piece-series", piece),
             RecordedMessage(
                 "piece-last",
@@ -165,7 +166,10 @@ struct RecordedMessage: Sendable, CustomTestStringConvertible {
         full.exemplarEnds = [0, 2]
         full.exemplars = [exemplar(1000), exemplar(-7)]
         full.metadata = [metadata]
+        var withdrawal = steady
+        withdrawal.withdrawnReceipt = 1 << 40
         return [
+            RecordedMessage("batch-withdrawal", withdrawal),
             RecordedMessage("batch-steady", steady), RecordedMessage("batch-keyed", keyed),
             RecordedMessage("batch-full", full),
         ]
@@ -183,7 +187,10 @@ struct RecordedMessage: Sendable, CustomTestStringConvertible {
             unknownRows: [0, 7],
             refusals: known.map { .init(row: 3, sample: 9, reason: $0) }
         )
+        var withReceipt = WriteAnswer()
+        withReceipt.receipt = 1 << 40
         return [
+            RecordedMessage("reply-receipt", PushReply.answer(sequence: 77, withReceipt)),
             RecordedMessage("reply-stored", PushReply.answer(sequence: 77, answer)),
             RecordedMessage(
                 "reply-metadata",
