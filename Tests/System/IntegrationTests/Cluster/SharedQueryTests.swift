@@ -37,9 +37,9 @@ extension IntegrationTests.SharedQueryTests {
         func parts(_ outcome: String) throws -> Double {
             try first.metric("engram_querier_shared_parts_total", where: outcome)
         }
-        // The queriers may already split this first query between them. `SharedQueryTests` in `QueryingTests` checks
-        // that a split query has the same result as an unsplit one.
-        let expected = try sum([("trace", "1")])
+        // A query that allows a partial response is never split between queriers.
+        let expected = try sum([("partial_response", "1")])
+        #expect(try parts("delivered") == 0)
         try eventually(within: 60, "a part was delivered: \(first.log)") {
             #expect(try sum() == expected)
             return try parts("delivered") > 0
