@@ -198,6 +198,7 @@ simulate: dependencies ## a cluster on virtual time with faults and checks: SEED
 
 # Races vanish under the optimiser, hence debug builds; each sanitizer has a folder of its own. One test at a time: slowed down,
 # tests that wait for each other would pass their time limits.
+sanitize: export ENGRAM_TEST_TARGETS := $(SANITIZED:%=%Tests)
 sanitize: system-dependencies ## core and role tests under the thread and the address sanitizer (SANITIZERS='thread')
 	@for sanitizer in $(SANITIZERS); do \
 		swift build --build-tests $(DEBUG) --sanitize=$$sanitizer --scratch-path .build-$$sanitizer && \

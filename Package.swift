@@ -650,7 +650,7 @@ let nightly = layer("Nightly") {
     tests("PlantedBugTests", ["ClusterSimulation"])
 }
 
-/// The names of the only test targets to build, if `make fuzz` has set them.
+/// The names of the only test targets to build, if `make fuzz` or `make sanitize` has set them.
 let selectedTests = Context.environment["ENGRAM_TEST_TARGETS"]?.split(separator: " ").map(
     String.init
 )
