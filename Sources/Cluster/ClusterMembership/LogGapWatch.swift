@@ -28,12 +28,16 @@ package final class LogGapWatch: CallAdmission {
         var claim: NameClaim
         /// This ingester's row in the last known ring.
         var row: RingMember?
+        /// The epoch of this process's latest registration; nil before the first one.
+        var epoch: Int64?
     }
 
     private let state: Mutex<State>
     private let logStamp: @Sendable () -> Int64
     /// The uptime at which the process opened the log.
     private let openedAt: Int64
+    /// The uptime until which a flush waits for the first registration.
+    private let registrationDeadline: Int64
     private let writeMargin: Int64
     private let settings: SharedSettings
     private let limits: LimitsTable
@@ -78,6 +82,8 @@ package final class LogGapWatch: CallAdmission {
         self.logStamp = logStamp
         self.settings = settings.shared
         openedAt = clock.uptime
+        // An ingester with a new address waits three heartbeat intervals before it registers; see `NameClaim`.
+        registrationDeadline = openedAt + 4 * settings.heartbeatInterval.milliseconds
         self.limits = limits
         self.losses = losses
         self.clock = clock
@@ -101,10 +107,11 @@ package final class LogGapWatch: CallAdmission {
     package var gap: LogGap? { state.withLock { $0.repair.gap(at: clock.uptime) } }
 
     package func admit(_ request: SelectRequest) throws(IngesterError) {
-        let (now, repair) = (clock.uptime, state.withLock { $0.repair })
-        // Until the log has been compared with this ingester's row in the ring, the log may be an outdated copy. So
-        // assume that samples which arrived before the log was opened may be missing.
-        let unchecked = repair.knowsPredecessor ? nil : now - openedAt
+        let now = clock.uptime
+        let (repair, epoch) = state.withLock { ($0.repair, $0.epoch) }
+        // Until the ingester has registered, its log may be an outdated copy, or may hold samples that were deleted
+        // meanwhile. So treat the samples which arrived before the log was opened as missing.
+        let unchecked = epoch != nil ? nil : now - openedAt
         guard let age = repair.lastMissingAge(of: request.tenant.name, at: now) ?? unchecked else {
             return
         }
@@ -115,7 +122,7 @@ package final class LogGapWatch: CallAdmission {
         guard overflows || request.range.start < complete else { return }
         throw .notAcceptingReads(
             state: repair.isLogComplete
-                ? "waiting to compare its log with the ring"
+                ? "waiting to register on the ring"
                 : "waiting for other ingesters to store the samples that its log has lost"
         )
     }
@@ -175,6 +182,34 @@ package final class LogGapWatch: CallAdmission {
         let row = try await store.register(described(member, unstoredAge: nil))
         state.withLock { $0.identity.cluster = row.cluster }
         return row
+    }
+
+    /// Records a registration, after the ingester has learned from it which deletions it has missed.
+    func noteRegistered(epoch: Int64) { state.withLock { $0.epoch = epoch } }
+
+    /// Checks that the ring still has this process's registration, so that the ingester cannot have missed a deletion.
+    ///
+    /// The check is skipped while another process holds the name, so that this process can still flush and exit.
+    ///
+    /// - Throws: `StoreError.unavailable` if the ingester has to register first, and the errors of the store.
+    package func confirmRegistration(on watch: RingWatch) async throws {
+        while clock.uptime < registrationDeadline, state.withLock({ $0.epoch }) == nil {
+            try await clock.sleep(.milliseconds(250))
+        }
+        guard !waitsForName else { return }
+        func isOnRing() -> Bool {
+            let (instance, epoch) = state.withLock { ($0.identity.instance, $0.epoch) }
+            return watch.members.contains {
+                $0.member.instance == instance && $0.member.epoch == epoch
+            }
+        }
+        try await watch.refresh()
+        if !isOnRing() { try await watch.refreshNow() }
+        guard isOnRing() else {
+            throw StoreError.unavailable(
+                "this ingester is not registered on the ring, so it may have missed deletions"
+            )
+        }
     }
 
     /// Processes each new snapshot of the ring, flushing or recording losses as needed, until the task is cancelled.

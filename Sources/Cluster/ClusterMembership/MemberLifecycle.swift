@@ -159,6 +159,9 @@ package final class MemberLifecycle: Sendable {
                             return reason
                         }
                     }
+                    if case .registered(let row, _) = event {
+                        gaps.noteRegistered(epoch: row.epoch)
+                    }
                 }
             }
             throw CancellationError()

@@ -28,7 +28,7 @@ package protocol RingParticipant: Sendable {
     /// See ``RingMembership/Effect/setDeletionsSeen(_:)``.
     func setDeletionsSeen(_ number: Int64?)
 
-    /// The newest deletion that the tenants which ``restore()`` has left behind have seen; nil if there are none.
+    /// The lowest deletion mark of the tenants that ``restore()`` has left behind; nil if there are no such tenants.
     var deletionsSeenByUnrestored: Int64? { get }
 
     /// Flushes the samples that missed deletions may cover, and applies these deletions.

@@ -83,6 +83,9 @@ package struct RingIngester: Sendable {
             gaps.take(observed)
             memory?.take(observed.members)
         }
+        node.ingester.confirmRegistration { [weak gaps, weak watch] in
+            if let watch { try await gaps?.confirmRegistration(on: watch) }
+        }
         node.ingester.admitWrites { [weak watch] in try Self.checkRing(of: $0, against: watch) }
         readiness.set(RingMemberService.condition, .notReady(reason: "reading the log"))
         let lifecycle = MemberLifecycle(

@@ -92,6 +92,8 @@ import Testing
             if restarts {
                 returning.crash()
                 returning.start()
+                // The queriers still see the ingester as active, and it must not give them the deleted samples.
+                for _ in 0..<10 { #expect(scenario.query(as: stalled) == [true, true]) }
                 try scenario.waitUntilReady()
             }
             #expect(scenario.query(as: stalled) == [true, true])

@@ -118,6 +118,38 @@ import Testing
         }
     }
 
+    @Test(arguments: [false, true])
+    func `a removed ingester that flushes before it registers again brings back no deleted samples`(
+        restarts: Bool
+    ) throws {
+        // With the default windows, no regular flush is due.
+        let settings: @Sendable (inout RoleSettings) -> Void = {
+            $0.ingestion = IngestionSettings()
+        }
+        try Scenario.play(settings: settings) { scenario in
+            let (cluster, removed) = (scenario.cluster, scenario.ingesters[0])
+            scenario.cutFromDatabase([removed.name])
+            try scenario.wait(atMost: 400) { scenario.ring.count == 2 }
+            // Each call deletes one random series.
+            for _ in 0..<5 {
+                _ = cluster.perform(withinSeconds: 90) { await cluster.clients[0].delete() }
+            }
+            try scenario.wait(atMost: 900) {
+                scenario.database.deletions.allSatisfy { $0.phase == .done }
+            }
+            if restarts {
+                removed.crash()
+                removed.start()
+                scenario.wait(20)
+            }
+            let ingester = try #require(removed.ingester)
+            cluster.network.healAll()
+            _ = cluster.perform(withinSeconds: 90) { await ingester.flushAll().samples }
+            try scenario.wait { scenario.ring.count == 3 && removed.isReady }
+            scenario.wait(30)
+        }
+    }
+
     @Test func `writes continue if the database fails while an ingester is dead`() throws {
         try Scenario.play { scenario in
             let cluster = scenario.cluster

@@ -292,7 +292,12 @@ import Testing
             try await store.heartbeat(member)
             try await store.advance(waiting, to: .stored)
             try await store.unregister(member)
-            #expect(try await store.register(self.member()).deletionsSeen == nil)
+            member = try await store.register(self.member(tokens: [1]))
+            #expect(member.deletionsSeen == nil)
+
+            // A member without tokens may miss a deletion that is requested after its registration.
+            try await store.unregister(member)
+            #expect(try await store.register(self.member()).deletionsSeen == without.number)
         }
     }
 

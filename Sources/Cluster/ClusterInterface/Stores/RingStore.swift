@@ -10,7 +10,8 @@ public protocol RingStore: Sendable {
     ///
     /// An instance that left the ring earlier may have missed deletion requests: those that were pending when it left,
     /// and all later ones. The missed requests have sequence numbers above the returned ``RingMember/deletionsSeen``.
-    /// The row keeps its `deletionsSeen` until a heartbeat clears it.
+    /// An instance that returns without tokens always gets this number, because it may miss further requests before it
+    /// has joined. The row keeps its `deletionsSeen` until a heartbeat clears it.
     ///
     /// - Returns: The row as it is now, with the epoch that this process has to use from now on.
     func register(_ member: RingMember) async throws -> RingMember

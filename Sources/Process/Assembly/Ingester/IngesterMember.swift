@@ -88,20 +88,18 @@ final class IngesterMember: RingParticipant {
         return ["unstored_since": "\(CalendarDate.text(milliseconds: since))"]
     }
 
-    func setDeletionsSeen(_ number: Int64?) {
-        node.ingester.setDeletionsSeen(number)
-        guard number != nil else {
-            return logger.info("the missed deletions are applied; queriers ask this ingester again")
-        }
-        logger.warning(
-            "samples were deleted while this ingester was away; queriers ask it again after a flush"
-        )
-    }
+    func setDeletionsSeen(_ number: Int64?) { node.ingester.setDeletionsSeen(number) }
 
     var deletionsSeenByUnrestored: Int64? { node.ingester.deletionsSeenByUnrestored }
 
     func restore() async -> Bool {
         let before = Set(node.ingester.unrestoredTenants)
+        if before.isEmpty, hasUnstoredSamples {
+            logger.info(
+                "flushing before answering queries, because deletions may have been missed",
+                metadata: unstored
+            )
+        }
         guard !(await reporting(node.ingester.flushForMissedDeletions).isAbandoned) else {
             return false
         }

@@ -14,6 +14,13 @@ extension Ingester {
         flusher.publisher.missedDeletions.withLock { $0.seenByAll = number }
     }
 
+    /// Sets a check that has to pass before a block without a mark is stored.
+    ///
+    /// The check must throw if the ingester may have missed deletions that it has not been told of yet.
+    package func confirmRegistration(with confirm: @escaping @Sendable () async throws -> Void) {
+        flusher.publisher.registration.withLock { $0 = .init(confirm: confirm) }
+    }
+
     /// The tenants whose reads are refused, because their samples from before the missed deletions are not flushed.
     package var unrestoredTenants: [TenantID] { missedDeletions.stalledTenants }
 

@@ -21,8 +21,6 @@ struct MissedDeletions: Sendable {
     /// The lowest mark of the stalled tenants; nil if no tenant is stalled.
     var seenByStalled: Int64? { stalls.values.map(\.seen).min() }
 
-    func isStalled(_ tenant: TenantID) -> Bool { stalls[tenant] != nil }
-
     /// The mark of a tenant's oldest samples; nil if they need none.
     func seen(by tenant: TenantID) -> Int64? {
         [seenByAll, stalls[tenant]?.seen].compactMap(\.self).min()

@@ -15,6 +15,13 @@ final class CutPublisher: Sendable {
     private let ledger: MemoryLedger
     let missedDeletions = Mutex(MissedDeletions())
     let deletionSource = Mutex<DeletionSource?>(nil)
+    /// See ``Ingester/confirmRegistration(with:)``.
+    let registration = Mutex<RegistrationCheck?>(nil)
+
+    /// Wraps the closure, because a mutex must not hold a closure directly.
+    struct RegistrationCheck: Sendable {
+        let confirm: @Sendable () async throws -> Void
+    }
 
     init(
         settings: IngestionSettings,
@@ -157,7 +164,11 @@ final class CutPublisher: Sendable {
     private func publish(_ block: NewBlock, from cut: UInt64) async throws {
         var block = block
         let tenant = block.record.tenant
-        block.deletionsSeen = missedDeletions.withLock { $0.seen(by: cut, of: tenant) }
+        var mark: Int64? { missedDeletions.withLock { $0.seen(by: cut, of: tenant) } }
+        // The store exempts a block without a mark from all processed deletions. Read the mark again after the check,
+        // because a registration may have set it meanwhile.
+        if mark == nil { try await registration.withLock { $0 }?.confirm() }
+        block.deletionsSeen = mark
         do {
             try await store.publish(block)
         } catch StoreError.deleted(_, let newest) where block.deletionsSeen == nil {

@@ -44,7 +44,8 @@ struct Flusher: Sendable {
 
     /// The number of consecutive tenants for which the store must be unavailable before a flush gives up.
     ///
-    /// Each of these failures may have taken as long as the store's timeout.
+    /// Each of these failures may have taken as long as the store's timeout. A flush of fewer tenants counts as given up
+    /// if the store is unavailable for all of them.
     private static let patience = 3
 
     /// The state of one tenant's flush after its samples are cut and before its blocks are stored.
@@ -145,7 +146,7 @@ struct Flusher: Sendable {
                 tenant.state.withLock { $0.backoff.noteFailure(at: now(), cause: "\(error)") }
                 guard case StoreError.unavailable = error else { continue }
                 failuresInARow += 1
-                if failuresInARow >= Self.patience {
+                if failuresInARow >= min(Self.patience, tenants.count) {
                     report.isAbandoned = true
                     break
                 }

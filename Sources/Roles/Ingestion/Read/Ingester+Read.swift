@@ -144,14 +144,14 @@ extension Ingester {
     }
 
     /// - Throws: ``IngesterError`` while the log is being replayed, because the answer would lack samples. It also
-    ///   throws for the ``unrestoredTenants``, because the answer could have deleted samples.
+    ///   throws until missed deletions are applied to the tenant, because the answer could have deleted samples.
     func readable(_ tenant: TenantID) throws -> TenantHead? {
         let life = life
         guard life.takesReads else { throw IngesterError.notAcceptingReads(state: life.name) }
-        guard !flusher.publisher.missedDeletions.withLock({ $0.isStalled(tenant) }) else {
+        guard !flusher.publisher.missedDeletions.withLock({ $0.seen(by: tenant) != nil }) else {
             throw IngesterError.notAcceptingReads(
                 state:
-                    "waiting to flush this tenant's samples, which it kept during deletions that it missed"
+                    "waiting to flush this tenant's samples, because it may have missed deletions"
             )
         }
         return heads.existing(tenant)

@@ -293,7 +293,8 @@ extension SQLStore {
 
     /// Returns the `deletions_seen` that was saved when the instance left the ring.
     ///
-    /// The result is nil if none was saved, or if there is no deletion request with a higher number.
+    /// The result is nil if none was saved. For a member with tokens, it is also nil if there is no deletion request with
+    /// a higher number.
     private static func unsettledDeparture(
         of member: RingMember,
         _ connection: Connection
@@ -305,6 +306,8 @@ extension SQLStore {
             """
         ) { try $0.integer(0) }
         guard let seen = departures.first else { return nil }
+        // Deletions do not wait for a member without tokens, so it may still miss one while it replays its log.
+        guard !member.tokens.isEmpty else { return seen }
         let later = try connection.query(
             "select number from deletions where number > \(seen) limit 1"
         ) { try $0.integer(0) }

@@ -66,11 +66,13 @@ extension SimulatedCluster {
                 }
             }
         }
-        // While an ingester's log has a gap, the queries of a tenant whose flush is postponed may have to wait for that
-        // flush. All other queries must be answered now.
+        // The queries of a tenant whose flush is postponed may have to wait for that flush if an ingester's log has a
+        // gap, or if two ingesters have missed deletions. All other queries must be answered now.
         let pauses = flushPauses
-        let hasGap = database.members.values.contains { $0.member.gap != nil }
-        let asked = clients.filter { !hasGap || pauses[$0.tenant] == nil }
+        let members = database.members.values.map(\.member)
+        let mayWait =
+            members.contains { $0.gap != nil } || members.count { $0.deletionsSeen != nil } > 1
+        let asked = clients.filter { !mayWait || pauses[$0.tenant] == nil }
         ask(asked, "after all faults were repaired")
         guard failures.isEmpty, let end = pauses.values.max() else { return }
         run(forSeconds: (end - simulator.wallClock) / 1000 + Self.recoverySeconds)

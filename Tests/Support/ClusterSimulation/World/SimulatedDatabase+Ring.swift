@@ -10,7 +10,7 @@ extension SimulatedDatabase {
         if member.tokens.isEmpty { member.tokens = members[member.instance]?.member.tokens ?? [] }
         member.deletionsSeen = members[member.instance]?.member.deletionsSeen
         if let seen = departures.removeValue(forKey: member.instance),
-            deletions.contains(where: { $0.number > seen })
+            member.tokens.isEmpty || deletions.contains(where: { $0.number > seen })
         {
             member.deletionsSeen = seen
         }
