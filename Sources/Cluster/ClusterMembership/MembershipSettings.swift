@@ -26,8 +26,8 @@ package struct MembershipSettings: Sendable {
 
     /// The age in milliseconds beyond which a copy of the ring counts as outdated.
     ///
-    /// It is half of the minute within which all writes to a dead ingester must have stopped, unless the ring is read so
-    /// rarely that a process with a working store would exceed it.
+    /// It is 30 s, because writes to a dead ingester must stop within a minute. It is three poll intervals if that is
+    /// longer.
     var outdatedRingAge: Int64 { max(.seconds(30), pollInterval * 3).milliseconds }
 
     var shared: SharedSettings {

@@ -32,7 +32,7 @@ package struct ObservedRing: Sendable {
     private var silence: MemberSilence
     private var dead: DeadMembers
     private var handover: ShardHandover
-    private var departures = RingDepartures()
+    private(set) var departures = RingDepartures()
     private(set) var history: RingHistory
     private var zones = ZoneHistory()
 

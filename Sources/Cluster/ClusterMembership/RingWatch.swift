@@ -27,9 +27,12 @@ package final class RingWatch: IngesterDirectory {
         var ring: HashRing
         var members: [ShownMember] = []
         var readers: RingReaders?
+        var departures = RingDepartures()
         /// The uptime at the last read of the ring; nil before the first read.
         var readAt: Int64?
-        /// The uptime at which the ring came from the store; for a saved ring, it is before this process started.
+        /// The uptime at which the ring came from the store; nil if that is not known.
+        ///
+        /// For a saved ring, this time is before the start of the process.
         var fetchedAt: Int64?
     }
 
@@ -169,22 +172,24 @@ package final class RingWatch: IngesterDirectory {
         }
     }
 
-    /// The milliseconds since the ring was read from the store; nil unless they exceed
-    /// ``MembershipSettings/outdatedRingAge``.
-    package var outdatedAge: Int64? { age.flatMap { $0 > settings.outdatedRingAge ? $0 : nil } }
-
-    /// Whether another process, whose ring has this age in milliseconds, lost the store well before this one did.
-    ///
-    /// It is false during an outage of the store, because all processes then have rings of about the same age.
-    package func isAhead(ofRingAged other: Int64) -> Bool {
-        age.map { other > $0 + settings.outdatedRingAge } ?? false
+    /// This process's ring, if it is older than ``MembershipSettings/outdatedRingAge``.
+    package var outdatedRing: OutdatedRing? {
+        guard let age, age > settings.outdatedRingAge else { return nil }
+        return OutdatedRing(age: age, deadInstances: deadMembers.map(\.instance))
     }
 
-    /// Whether a ring of this age in milliseconds may route writes to a member that is dead or has been removed.
-    package func hasLostMember(within age: Int64) -> Bool {
-        let (members, readers) = known.withLock { ($0.members, $0.readers) }
-        return members.contains { $0.isSilent && $0.member.state.takesWrites }
-            || readers?.knownSince ?? .min > clock.wallClock - age
+    /// Whether this process has read the ring well after another process last did.
+    package func isAhead(of other: OutdatedRing) -> Bool {
+        age.map { other.age > $0 + settings.outdatedRingAge } ?? false
+    }
+
+    /// Whether another process's ring may route writes to a member that has since died or has been removed.
+    package func hasLostMember(since other: OutdatedRing) -> Bool {
+        let departure = known.withLock { $0.departures }.latest(exceptOf: other.deadInstances)
+        return departure > clock.wallClock - other.age
+            || deadMembers.contains {
+                $0.state.takesWrites && !other.deadInstances.contains($0.instance)
+            }
     }
 
     /// Whether a tenant's writes go to a shard that does not include the ingester `instance`.
@@ -194,6 +199,10 @@ package final class RingWatch: IngesterDirectory {
             return false
         }
         return !writers.contains { ring.members[$0].instance == instance }
+    }
+
+    private var deadMembers: [RingMember] {
+        known.withLock { $0.members }.filter(\.isSilent).map(\.member)
     }
 
     private var age: Int64? { known.withLock { $0.fetchedAt }.map { clock.uptime - $0 } }
@@ -283,14 +292,14 @@ package final class RingWatch: IngesterDirectory {
             guard copy.settings == settings.shared else { return }
             work.observed.takePast(of: copy, wallClock: clock.wallClock)
             let now = clock.wallClock
-            let readTime = min(max(0, work.copies?.load(Int64.self, from: .ringTime) ?? now), now)
+            let readTime = work.copies?.load(Int64.self, from: .ringTime)
             // Give the restored ring an age of `propagationDelay`. It then counts as outdated, so each query tries to
             // refresh it.
             _ = take(
                 copy.members(heartbeatTimeout: settings.heartbeatTimeout.milliseconds),
                 by: &work.observed,
                 age: settings.propagationDelay,
-                fetchAge: now - readTime
+                fetchAge: readTime.map { now - min(max(0, $0), now) }
             )
         }
     }
@@ -336,7 +345,7 @@ package final class RingWatch: IngesterDirectory {
         _ members: [RingMember],
         by observed: inout ObservedRing,
         age: Duration = .zero,
-        fetchAge: Int64 = 0
+        fetchAge: Int64? = 0
     ) -> [RingMember] {
         let uptime = clock.uptime
         let changes = observed.take(
@@ -349,8 +358,9 @@ package final class RingWatch: IngesterDirectory {
             ring: observed.ring,
             members: observed.shownMembers,
             readers: observed.readers,
+            departures: observed.departures,
             readAt: uptime - age.milliseconds,
-            fetchedAt: uptime - fetchAge
+            fetchedAt: fetchAge.map { uptime - $0 }
         )
         // Return the old snapshot from the closure, so that its memory is freed after the lock is released.
         _ = known.withLock { known in

@@ -64,5 +64,10 @@ public struct RingDepartures: Sendable {
     /// The latest time, in milliseconds, at which a member may have left the ring.
     ///
     /// The departure of a member that has since returned is ignored.
-    public var knownSince: Int64 { max(unnamed, departed.values.max() ?? .min) }
+    public var knownSince: Int64 { latest(exceptOf: []) }
+
+    /// The latest time, in milliseconds, at which a member that is not among `instances` may have left the ring.
+    package func latest(exceptOf instances: [String]) -> Int64 {
+        departed.reduce(unnamed) { instances.contains($1.key.instance) ? $0 : max($0, $1.value) }
+    }
 }

@@ -1,3 +1,4 @@
+internal import ClusterInterface
 internal import NIOCore
 
 /// The bytes of a message, as they are in the stream of a call.
@@ -12,8 +13,8 @@ struct Payload: Sendable {
     /// The ``TraceMessage``, with its prefix, that may be sent before this message; set only for a write that is
     /// traced.
     var trace: ByteBuffer?
-    /// The age that a ``RingAgeMessage`` may send before this message; set only for a write.
-    var ringAge: Int64?
+    /// The ring that an ``OutdatedRingMessage`` may describe before this message; set only for a write.
+    var outdatedRing: OutdatedRing?
 
     init(bytes: ByteBuffer) { self.bytes = bytes }
 

@@ -180,12 +180,12 @@ package struct RingIngester: Sendable {
         of batch: WriteBatch,
         against watch: RingWatch?
     ) throws(IngesterError) {
-        guard let age = batch.ringAge, let watch, watch.isAhead(ofRingAged: age),
-            watch.hasLostMember(within: age)
+        guard let ring = batch.outdatedRing, let watch, watch.isAhead(of: ring),
+            watch.hasLostMember(since: ring)
         else { return }
         throw .notAcceptingWrites(
             state:
-                "on a ring that has lost an ingester, and the sender has not read the ring from the database for \(age / 1000) s"
+                "on a ring that has lost an ingester, and the sender has not read the ring from the database for \(ring.age / 1000) s"
         )
     }
 

@@ -146,14 +146,15 @@ import Testing
         first.keep(in: copies)
         await first.run()
         clock.advance(by: .seconds(30))
-        #expect(first.outdatedAge == nil)
+        #expect(first.outdatedRing == nil)
         clock.advance(by: .seconds(70))
         store.setAway(true)
         second.keep(in: copies)
         await second.run()
         for watch in [first, second] {
-            #expect(watch.outdatedAge == 100_000)
-            #expect(!watch.isAhead(ofRingAged: 130_000) && watch.isAhead(ofRingAged: 130_001))
+            #expect(watch.outdatedRing == OutdatedRing(age: 100_000))
+            #expect(!watch.isAhead(of: OutdatedRing(age: 130_000)))
+            #expect(watch.isAhead(of: OutdatedRing(age: 130_001)))
         }
     }
 

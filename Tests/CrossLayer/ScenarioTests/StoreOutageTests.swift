@@ -156,8 +156,14 @@ import Testing
             scenario.ingesters[0].crash()
             let watch = try #require(scenario.ingesters[1].node).watch
             try scenario.wait { watch.members.contains { $0.isSilent } }
+            scenario.wait(10)
             scenario.cutFromDatabase(Array(cluster.servers.keys))
             scenario.wait(300)
+            #expect(scenario.write())
+            // The ingesters reach the database again before the distributors do.
+            cluster.network.healAll()
+            scenario.cutFromDatabase(cluster.distributors.map(\.name))
+            scenario.wait(15)
             #expect(scenario.write())
             cluster.network.healAll()
             scenario.wait(30)

@@ -56,9 +56,9 @@ import Testing
             batch.timestamps.append(1_700_000_000_000 + Int64(row))
             batch.values.append(Double(row))
         }
-        // The recorded server does not know ring ages, so the client must not send this one.
-        batch.ringAge = 60_000
-        for _ in 0..<2 {
+        // The recorded server does not know outdated rings, so the client must not describe the second batch's ring.
+        for ring in [nil, OutdatedRing(age: 60_000)] {
+            batch.outdatedRing = ring
             try await #expect(client.write(batch) == WriteAnswer(unknownRows: [1]))
         }
         let range = TimeRange(start: 0, end: 2000)
@@ -129,7 +129,7 @@ private struct Recording: Sendable {
         try await connection.executeThenClose { inbound, outbound in
             var incoming = inbound.makeAsyncIterator()
             var expected = FrameLog()
-            expected.addedToWrites = ["engram-withdrawals: 1", "engram-ring-age: 1"]
+            expected.addedToWrites = ["engram-withdrawals: 1", "engram-outdated-ring: 1"]
             var received = FrameLog()
             for step in steps {
                 if step.side == side {

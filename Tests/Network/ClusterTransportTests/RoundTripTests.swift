@@ -33,22 +33,21 @@ import Testing
         #expect(arrived.hasSameBits(as: batch))
     }
 
-    @Test func `the age of the ring arrives with its batch, also with the first one`() async throws
-    {
-        let ages: [Int64?] = [31_000, nil, .max]
-        let received = Mutex<[Int64?]>([])
+    @Test func `an outdated ring arrives with its batch, also with the first one`() async throws {
+        let rings = [OutdatedRing(age: 31_000, deadInstances: ["a"]), nil, OutdatedRing(age: .max)]
+        let received = Mutex<[OutdatedRing?]>([])
         let ingester = FakeIngester(write: { batch in
-            received.withLock { $0.append(batch.ringAge) }
+            received.withLock { $0.append(batch.outdatedRing) }
             return WriteAnswer()
         })
         try await Loopback.withPair(ingester) { client, _ in
-            for age in ages {
+            for ring in rings {
                 var batch = WriteBatch(tenant: .anonymous)
-                batch.ringAge = age
+                batch.outdatedRing = ring
                 _ = try await client.write(batch)
             }
         }
-        #expect(received.withLock { $0 } == ages)
+        #expect(received.withLock { $0 } == rings)
     }
 
     @Test func `reads arrive as they were asked and answered`() async throws {

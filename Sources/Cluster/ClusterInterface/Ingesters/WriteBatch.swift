@@ -37,10 +37,8 @@ public struct WriteBatch: Sendable, Equatable {
     /// The value is the ``WriteAnswer/receipt`` of the write that stored them. The response then has a refusal for each
     /// row in which some of the samples may remain.
     package var withdrawnReceipt: UInt64?
-    /// The milliseconds since the sender last read the ring from the store; nil if it has read the ring recently.
-    ///
-    /// An ingester refuses the batch if queries could miss samples that were routed by so old a ring.
-    package var ringAge: Int64?
+    /// The sender's ring; nil if the sender has read the ring recently.
+    package var outdatedRing: OutdatedRing?
 
     public init(tenant: TenantID) { self.tenant = tenant }
 

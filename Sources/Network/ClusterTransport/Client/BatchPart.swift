@@ -27,7 +27,7 @@ struct BatchPart {
         batch = WriteBatch(tenant: whole.tenant)
         batch.isFromClient = whole.isFromClient
         batch.withdrawnReceipt = whole.withdrawnReceipt
-        batch.ringAge = whole.ringAge
+        batch.outdatedRing = whole.outdatedRing
         batch.fingerprints = Array(whole.fingerprints[rows])
         batch.metadata = Array(whole.metadata[metadata])
         let keys = Self.copy(whole.keyEnds, rows, to: &batch.keyEnds)

@@ -66,7 +66,7 @@ final class PushQueue: Sendable {
         }
         var payload = Payload(message)
         payload.trace = trace.map { Payload($0).bytes }
-        payload.ringAge = batch.ringAge
+        payload.outdatedRing = batch.outdatedRing
         return try await withTaskCancellationHandler {
             try await withCheckedThrowingContinuation {
                 admit($0, number, payload, of: batch.tenant)

@@ -24,8 +24,8 @@ package final class RemoteIngesterClient: IngesterClient {
     private let toldMismatch = Mutex(false)
     /// Whether the server of the current stream knows ``TraceMessage``.
     private let takesTraces = Atomic(false)
-    /// Whether the server of the current stream knows ``RingAgeMessage``.
-    private let takesRingAges = Atomic(false)
+    /// Whether the server of the current stream knows ``OutdatedRingMessage``.
+    private let takesOutdatedRings = Atomic(false)
 
     /// - Parameters:
     ///   - identity: The ingester that has to answer; nil accepts any ingester at the address.
@@ -124,7 +124,7 @@ package final class RemoteIngesterClient: IngesterClient {
         takesTraces.store(false, ordering: .relaxed)
         var headers = headers
         headers.add(name: IngesterMethod.withdrawalsHeader, value: "1")
-        headers.add(name: RingAgeMessage.header, value: "1")
+        headers.add(name: OutdatedRingMessage.header, value: "1")
         if !settings.writesForClients {
             headers.add(name: IngesterMethod.ownWritesHeader, value: "1")
         }
@@ -156,12 +156,12 @@ package final class RemoteIngesterClient: IngesterClient {
     private func send(on call: RPCCall, begun: StopSignal) async {
         do {
             while let payload = await pushes.nextPayload() {
-                if let age = payload.ringAge {
-                    // Wait for the server's headers, because the batch must not go without the age if the server takes it.
+                if let ring = payload.outdatedRing {
+                    // Wait for the server's headers, which say whether the server takes this message.
                     await begun.wait()
                     guard begun.isSet else { return }
-                    if takesRingAges.load(ordering: .relaxed) {
-                        try await call.send(Payload(RingAgeMessage(age: age)))
+                    if takesOutdatedRings.load(ordering: .relaxed) {
+                        try await call.send(Payload(OutdatedRingMessage(ring)))
                     }
                 }
                 if let trace = payload.trace, takesTraces.load(ordering: .relaxed) {
@@ -181,7 +181,10 @@ package final class RemoteIngesterClient: IngesterClient {
             let headers = try await call.headers()
             positions?.learn(from: headers)
             takesTraces.store(headers.contains(name: TraceMessage.header), ordering: .relaxed)
-            takesRingAges.store(headers.contains(name: RingAgeMessage.header), ordering: .relaxed)
+            takesOutdatedRings.store(
+                headers.contains(name: OutdatedRingMessage.header),
+                ordering: .relaxed
+            )
             if let mismatch = ProtocolVersion.mismatch(headers) {
                 report(mismatch)
                 return (false, mismatch)

@@ -37,8 +37,8 @@ struct IngesterService: CallService {
         if method == .write {
             let takesTraces = TraceSpan.isEnabled
             if takesTraces { start.add(name: TraceMessage.header, value: "1") }
-            if headers.contains(name: RingAgeMessage.header) {
-                start.add(name: RingAgeMessage.header, value: "1")
+            if headers.contains(name: OutdatedRingMessage.header) {
+                start.add(name: OutdatedRingMessage.header, value: "1")
             }
             call.begin(start, isUrgent: true)
             let receiver = PushReceiver(

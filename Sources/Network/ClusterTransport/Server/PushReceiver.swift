@@ -47,14 +47,14 @@ struct PushReceiver: Sendable {
         try await withThrowingTaskGroup(of: Int.self) { group in
             var (running, runningSize) = (0, 0)
             var nextTrace = TraceHeaders()
-            var nextRingAge: Int64?
+            var nextRing: OutdatedRing?
             while let payload = try await call.message() {
                 if takesTraces, payload.kind == TraceMessage.kind {
                     nextTrace = try Self.message(TraceMessage.self, in: payload).headers
                     continue
                 }
-                if payload.kind == RingAgeMessage.kind {
-                    nextRingAge = try Self.message(RingAgeMessage.self, in: payload).age
+                if payload.kind == OutdatedRingMessage.kind {
+                    nextRing = try Self.message(OutdatedRingMessage.self, in: payload).ring
                     continue
                 }
                 let size = payload.size
@@ -65,7 +65,7 @@ struct PushReceiver: Sendable {
                     runningSize -= ended
                 }
                 let message = try Self.message(PushMessage.self, in: payload)
-                let (trace, ringAge) = (nextTrace, nextRingAge.take())
+                let (trace, ring) = (nextTrace, nextRing.take())
                 nextTrace = TraceHeaders()
                 running += 1
                 runningSize += size
@@ -75,7 +75,7 @@ struct PushReceiver: Sendable {
                     ? shortWorkExecutors(tenant) : executors(tenant) ?? globalConcurrentExecutor
                 group.addTask(executorPreference: executor) {
                     try await call.send(
-                        Payload(await reply(to: message, ringAge: ringAge, in: trace))
+                        Payload(await reply(to: message, ring: ring, in: trace))
                     )
                     return size
                 }
@@ -86,12 +86,12 @@ struct PushReceiver: Sendable {
 
     private func reply(
         to message: PushMessage,
-        ringAge: Int64?,
+        ring: OutdatedRing?,
         in trace: TraceHeaders
     ) async -> PushReply {
         var batch = message.batch
         batch.isFromClient = isFromClients
-        batch.ringAge = ringAge
+        batch.outdatedRing = ring
         do {
             let span = TraceSpan.call(
                 IngesterMethod.write.spanName,

@@ -85,11 +85,11 @@ final class StrayWriteGate: Sendable {
     /// Other writes are admitted even if they look stray, because the sender may have a newer ring in which this
     /// ingester belongs to the tenant's shard.
     private func admitWithoutStore(_ batch: WriteBatch) throws(IngesterError) {
-        guard let age = batch.ringAge, watch.isAhead(ofRingAged: age),
+        guard let ring = batch.outdatedRing, watch.isAhead(of: ring),
             watch.isOutsideShard(of: batch.tenant, instance)
         else { return }
-        // A lease that was held at the last heartbeat needs no renewal. That heartbeat says that later samples may be
-        // unflushed, so queriers keep asking all ingesters.
+        // Admit the write if the gate held the lease when it lost the store. Queriers that have seen the lease ask all
+        // ingesters until this ingester reports a flush, which it cannot do without the store.
         let since = state.withLock { announcedSince($0, at: $0.readAt) }
         if let since, hasReachedQueriers(announcedAt: since) { return }
         try refuse("outside the tenant's shard, and cannot tell queriers so without the database")

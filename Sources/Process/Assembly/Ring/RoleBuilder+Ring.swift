@@ -34,7 +34,7 @@ extension RoleBuilder {
         watch.checkTiming()
         watch.keep(in: copies)
         ringMemory?.keep(in: copies)
-        let ringAge: @Sendable () -> Int64? = { [weak watch] in watch?.outdatedAge }
+        let outdatedRing: @Sendable () -> OutdatedRing? = { [weak watch] in watch?.outdatedRing }
         watch.observe { [ringMemory] event in
             report.note(event)
             guard case .read(let observed, let movesSeries) = event else { return }
@@ -42,7 +42,7 @@ extension RoleBuilder {
             transport.retain(only: observed.members)
             if movesSeries {
                 var all = WriteTargets(ring: observed.ring, client: client)
-                all.ringAge = ringAge
+                all.outdatedRing = outdatedRing
                 targets.replace(all)
             }
             states.record(observed.shownMembers, toleratedFailures: observed.failureMargin.count)

@@ -23,8 +23,8 @@ public struct WriteTargets: Sendable {
     let clients: [any IngesterClient]
     /// For each member, the slot in ``KnownSeries`` that its name hashes to.
     let slots: [Int]
-    /// Returns the current ``WriteBatch/ringAge`` for writes to these targets.
-    package var ringAge: @Sendable () -> Int64? = { nil }
+    /// Returns the current ``WriteBatch/outdatedRing`` for writes to these targets.
+    package var outdatedRing: @Sendable () -> OutdatedRing? = { nil }
 
     /// - Parameter client: The client of a member. Its calls must end with an error if the ingester does not answer,
     ///   because the distributor has no timeout of its own.
@@ -47,15 +47,15 @@ public struct WriteTargets: Sendable {
             clients: members.map { clients[$0] },
             slots: members.map { slots[$0] }
         )
-        part.ringAge = ringAge
+        part.outdatedRing = outdatedRing
         return part
     }
 
     /// Sends a batch to the member at this position in the ring's list of members.
     func write(_ batch: WriteBatch, to member: Int) async throws -> WriteAnswer {
-        guard let age = ringAge() else { return try await clients[member].write(batch) }
+        guard let outdated = outdatedRing() else { return try await clients[member].write(batch) }
         var batch = batch
-        batch.ringAge = age
+        batch.outdatedRing = outdated
         return try await clients[member].write(batch)
     }
 

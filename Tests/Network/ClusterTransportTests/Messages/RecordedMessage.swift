@@ -79,7 +79,10 @@ struct RecordedMessage: Sendable, CustomTestStringConvertible {
                     SampleChange(range: TimeRange(start: 0, end: 600_000), number: 7),
                 ]
             ),
-            RecordedMessage("ring-age", RingAgeMessage(age: 31_000)),
+            RecordedMessage(
+                "outdated-ring",
+                OutdatedRingMessage(OutdatedRing(age: 31_000, deadInstances: ["a"]))
+            ),
             RecordedMessage("piece-series", piece),
             RecordedMessage(
                 "piece-last",
