@@ -6,7 +6,7 @@ package import ServiceLifecycle
 internal import StorageSchema
 
 extension RoleBuilder {
-    /// The maximum number of threads that the scheduler may pause, enough for 15 tenants with concurrent heavy queries.
+    /// The maximum number of threads that the scheduler may pause, so that other tenants' queries can run.
     private static let parkedThreads = 30
 
     /// - Parameters:
