@@ -183,10 +183,7 @@ package struct RingIngester: Sendable {
         guard let ring = batch.outdatedRing, let watch, watch.isAhead(of: ring),
             watch.hasLostMember(since: ring)
         else { return }
-        throw .notAcceptingWrites(
-            state:
-                "on a ring that has lost an ingester, and the sender has not read the ring from the database for \(ring.age / 1000) s"
-        )
+        throw OutdatedRing.refusal
     }
 
     private static func gapWatch(of node: IngesterNode, _ builder: RoleBuilder) -> LogGapWatch {

@@ -1,4 +1,5 @@
 package import Assembly
+internal import ClusterInterface
 package import ClusterMembership
 package import Distribution
 package import ServiceLifecycle
@@ -21,7 +22,9 @@ package struct RingDistributor: Sendable {
         let builder = server.roles
         let ring = builder.ring(over: transport, readiness: server.readiness)
         let (distributor, distributing) = builder.distributor(to: ring.targets)
-        server.readiness.follow(IngesterReach.condition) { IngesterReach.ofWrites(distributor) }
+        server.readiness.follow(IngesterReach.condition) { [clock = builder.clock] in
+            IngesterReach.ofWrites(distributor, at: clock.wallClock)
+        }
         let counting = DistributorPresence(
             store: builder.store,
             settings: builder.settings.membership,

@@ -2,6 +2,7 @@ public import ClusterInterface
 public import HashRing
 package import MetricsModel
 package import RemoteWrite
+internal import Synchronization
 
 /// The operational signals of a distributor.
 extension Distributor {
@@ -64,6 +65,22 @@ extension Distributor {
     /// Returns one example per tenant of a series that several senders have recently written to.
     package func recentSharedSeries(at now: Int64) -> [SharedSeries] {
         sharedSeries.recent(at: now)
+    }
+
+    /// Why writes fail while ``isRingRefused(at:)`` is true.
+    package static let outdatedRingCause =
+        "this Engram process cannot read the ring from the database, and has missed that an ingester died or left"
+
+    /// Whether ingesters have refused a write because of an outdated ring, and the ring has not been read since.
+    ///
+    /// The value returns to false after five minutes without a refusal, because the ingester may have come back.
+    ///
+    /// - Parameter now: Milliseconds since the Unix epoch.
+    package func isRingRefused(at now: Int64) -> Bool {
+        guard let time = ringRefusedAt.withLock({ $0 }),
+            let outdated = ring.current().outdatedRing()
+        else { return false }
+        return (0..<min(outdated.age, 300_000)).contains(now - time)
     }
 
     /// The reason why most writes would fail now; nil if at least half of the series can reach a quorum.

@@ -31,6 +31,8 @@ public final class Distributor: Sendable {
     /// The names of the ingesters that were unreachable or timed out in a write, since `takeUnreachedIngesters()` was
     /// last called.
     let unreached = Mutex<Set<ByteString>>([])
+    /// When a write last failed because ingesters refused this process's ring, in milliseconds since the Unix epoch.
+    let ringRefusedAt = Mutex<Int64?>(nil)
     let rates = IngestionRates()
     let discarded: DiscardLog
     let sharedSeries: SharedSeriesWatch

@@ -104,10 +104,12 @@ import Testing
             )
             scenario.cutFromDatabase(distributors + [scenario.ingesters[0].name])
             try scenario.wait(atMost: 400) { scenario.ring.count == 2 }
+            #expect(scenario.logged("has missed that an ingester died or left") > 0)
             for name in distributors {
                 cluster.network.cut(from: name, to: scenario.ingesters[2].name, true)
             }
             #expect(!scenario.write())
+            #expect(distributors.allSatisfy { cluster.servers[$0]?.isReady == false })
             scenario.ingesters[1].crash()
             #expect(scenario.query() == [true, true])
             cluster.network.healAll()

@@ -11,7 +11,12 @@ package enum IngesterReach {
     private static let maximumCauses = 5
 
     /// The readiness for writes: not ready if most writes would fail.
-    package static func ofWrites(_ distributor: Distributor) -> Readiness.Condition {
+    ///
+    /// - Parameter now: Milliseconds since the Unix epoch.
+    package static func ofWrites(_ distributor: Distributor, at now: Int64) -> Readiness.Condition {
+        guard !distributor.isRingRefused(at: now) else {
+            return .notReady(reason: "writes fail: \(Distributor.outdatedRingCause)")
+        }
         guard let obstacle = distributor.writeObstacle else { return .ready }
         let missing = obstacle.missing.map { missing in
             let state = missing.member.state

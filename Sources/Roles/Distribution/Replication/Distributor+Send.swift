@@ -100,6 +100,9 @@ extension Distributor {
             return outcome
         case .failed where progress.isTooLarge:
             throw .tooLarge("one series has too many samples for a message to an ingester")
+        case .failed(let accepted, let required) where progress.isRingRefused:
+            ringRefusedAt.withLock { $0 = write.time }
+            throw unavailable(accepted: accepted, required: required, cause: Self.outdatedRingCause)
         case .failed(let accepted, let required):
             throw unavailable(accepted: accepted, required: required, cause: cause)
         case .waiting:
@@ -145,6 +148,7 @@ extension Distributor {
         } catch {
             metrics.count(ReplicaFailure(error))
             if (error as? any ReplicaError)?.isTooLarge == true { progress.isTooLarge = true }
+            if error as? IngesterError == OutdatedRing.refusal { progress.isRingRefused = true }
             let instance = destinations.ring.members[target.member].instance
             if [.unreachable, .timeout].contains(ReplicaFailure(error)) {
                 unreached.withLock { _ = $0.insert(ByteString(instance)) }

@@ -18,6 +18,7 @@ final class WriteProgress: Sendable {
         /// If a later replica reports that it lacks memory for the tenant, that error replaces the first one.
         var cause = ""
         var isTooLarge = false
+        var isRingRefused = false
     }
 
     private let state: Mutex<State>
@@ -44,6 +45,12 @@ final class WriteProgress: Sendable {
     var isTooLarge: Bool {
         get { state.withLock { $0.isTooLarge } }
         set { state.withLock { $0.isTooLarge = newValue } }
+    }
+
+    /// Whether an ingester has refused the write because this process's ring is outdated.
+    var isRingRefused: Bool {
+        get { state.withLock { $0.isRingRefused } }
+        set { state.withLock { $0.isRingRefused = newValue } }
     }
 
     /// - Parameter cause: Why the target failed.
