@@ -64,7 +64,8 @@ package struct RingIngester: Sendable {
         let marker = ReadOnlyMarker(disk: builder.environment.disk)
         control = MemberControl(isReadOnly: marker.isSet) { try marker.set($0) }
         let (memory, recovery) = (
-            builder.ringMemory, IngesterRingRecovery(builder, control: control)
+            builder.ringMemory,
+            IngesterRingRecovery(builder, control: control, ingester: node.ingester)
         )
         // A missing instance file means that the ingester is new or has left the ring. Discard the saved copy of the
         // ring in that case, because the ingester can join only through the store.

@@ -100,10 +100,10 @@ import Testing
         #expect(report.isGood, "\(report.text)")
     }
 
-    @Test func `a flush that is set aside does not block other tenants after two disks are lost`() {
+    @Test func `queries wait for a block whose commit got no response and was lost in a failover`()
+    {
         let report = SimulatedCluster(seed: 736, settings: Self.withAcceptedBlocks).run()
         #expect(report.isGood, "\(report.text)")
-        #expect(report.figures[.flushPause] == 1)
     }
 
     @Test func `an upload that was running during a backup keeps its object for later backups`() {

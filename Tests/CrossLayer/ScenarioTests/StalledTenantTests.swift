@@ -109,6 +109,32 @@ import Testing
         }
     }
 
+    @Test func `a flush that is set aside does not block other tenants after two disks are lost`()
+        throws
+    {
+        try Scenario.play(settings: Self.real) { scenario in
+            let (stalled, survivor) = (scenario.cluster.clients[1], scenario.ingesters[2])
+            #expect(scenario.succeeds { await stalled.write(tries: 4) })
+            survivor.crash()
+            survivor.disk.texts["running-flushes"] =
+                "flush of tenant \(stalled.tenant)\t1\trunning\t0\n"
+            survivor.start()
+            try scenario.waitUntilReady()
+            scenario.cluster.mayRecordLoss = true
+            for ingester in scenario.ingesters.prefix(2) {
+                ingester.crash()
+                ingester.disk.replace()
+                ingester.start()
+            }
+            scenario.wait(90)
+            #expect(scenario.query() == [true, true])
+            #expect(scenario.query(as: stalled) == [false, false])
+            // The flush is set aside for ten minutes.
+            scenario.wait(600)
+            #expect(scenario.query(as: stalled) == [true, true])
+        }
+    }
+
     @Test func `a gap that stays open does not make ingesters flush other tenants again`() throws {
         try play { scenario, _ in
             scenario.ingesters[0].crash()

@@ -9,6 +9,12 @@ package protocol RingRecovery: Sendable {
     /// - Parameter term: The current term of the database.
     func listForgottenIngesters(in term: String) async throws
 
+    /// Flushes the samples of blocks whose commit got no response, and returns whether queries can stop waiting for them.
+    ///
+    /// Other replicas may have omitted these samples from their own blocks. If the database has lost the commit, this
+    /// ingester has the only copy.
+    func storeUnconfirmedBlocks(in term: String) async -> Bool
+
     /// Whether all queriers have had time to read a ring that lists this ingester.
     ///
     /// It is also true once the ingester has flushed everything and left the ring, because queries no longer need it.

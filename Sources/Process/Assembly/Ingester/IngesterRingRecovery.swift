@@ -2,6 +2,7 @@ internal import BackgroundWork
 internal import ClusterInterface
 internal import ClusterMembership
 internal import HashRing
+internal import Ingestion
 internal import Logging
 internal import StorageSchema
 internal import Synchronization
@@ -16,22 +17,30 @@ final class IngesterRingRecovery: RingRecovery {
         var reminder: Reminder
         /// The process uptime at which this ingester was last found to be missing from the ring.
         var absentAt: Int64?
+        /// The term in which flushes of unconfirmed blocks have last failed, and the number of these failures.
+        var failures = (term: "", count: 0)
     }
 
     private let builder: RoleBuilder
     private let memory: RingMemory
     private let control: MemberControl
+    private let ingester: Ingester
     private let state: Mutex<State>
 
     private static let fileName = "known-ingesters"
     private static let reminderInterval = Duration.seconds(600)
+    /// How often a flush of unconfirmed blocks is tried in each term, about once a second.
+    ///
+    /// The queries of all tenants wait for this flush, so a tenant whose flushes keep failing must not block it.
+    private static let flushAttempts = 15
 
     /// - Returns: nil if the store cannot lose commits while the process runs.
-    init?(_ builder: RoleBuilder, control: MemberControl) {
+    init?(_ builder: RoleBuilder, control: MemberControl, ingester: Ingester) {
         guard let memory = builder.ringMemory else { return nil }
         self.builder = builder
         self.memory = memory
         self.control = control
+        self.ingester = ingester
         let text = builder.environment.disk.text(of: Self.fileName)
         let known = KnownIngesters(text: text ?? "")
         if let text, text.isEmpty || text != known.text {
@@ -49,6 +58,22 @@ final class IngesterRingRecovery: RingRecovery {
     func listForgottenIngesters(in term: String) async throws {
         save()
         try await memory.compare(in: term)
+    }
+
+    func storeUnconfirmedBlocks(in term: String) async -> Bool {
+        guard builder.settings.membership.replicationFactor > 1 else { return true }
+        guard let report = await ingester.flushUnconfirmed() else { return false }
+        guard let failure = report.failures.first else { return true }
+        let count = state.withLock { state in
+            state.failures = (term, state.failures.term == term ? state.failures.count + 1 : 1)
+            return state.failures.count
+        }
+        guard count >= Self.flushAttempts else { return false }
+        builder.logger.error(
+            "cannot repeat an interrupted flush; if the database has lost its blocks, only this ingester has the samples",
+            metadata: ["tenant": "\(failure.tenant)", "error": "\(failure.cause)"]
+        )
+        return true
     }
 
     func isKnownToQueriers() async throws -> Bool {

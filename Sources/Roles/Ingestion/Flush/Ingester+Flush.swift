@@ -39,6 +39,18 @@ extension Ingester {
         return await flusher.flush(due, isUrgent: true) { state, _ in needsCut(state) ? .max : nil }
     }
 
+    /// Stores the cuts for which the database may have committed a block without this ingester learning of it.
+    ///
+    /// - Returns: nil while the replay is running, because the log may still hold such cuts.
+    package func flushUnconfirmed() async -> FlushReport? {
+        guard life.takesReads else { return replayer.gate.hasFailed ? FlushReport() : nil }
+        let due = heads.all.filter { head in
+            head.state.withReadLock { !$0.unconfirmedBlocks.isEmpty || !$0.replayedCuts.isEmpty }
+        }
+        guard !due.isEmpty else { return FlushReport() }
+        return await flusher.flush(due, isUrgent: true) { _, _ in nil }
+    }
+
     /// The age in milliseconds of the oldest sample that may not be in a block yet, measured from its arrival; nil if
     /// the age is not known.
     public var unstoredAge: Int64? { unstoredAge(exceptOf: []) }

@@ -74,6 +74,11 @@ final class ReplayGate: Sendable {
         }
     }
 
+    /// Whether the replay has ended because the log cannot be read.
+    var hasFailed: Bool {
+        if case .failed = state.withLock({ $0.phase }) { true } else { false }
+    }
+
     private func waitUntilChanged() async {
         await withCheckedContinuation { continuation in
             let isHeld = state.withLock { state in
