@@ -25,7 +25,9 @@ import Testing
         }
     }
 
-    /// Each access to a closure held directly in a `Mutex` wraps it again, until a call overflows the stack.
+    /// A compiler bug wraps a closure in another closure at each access, if a `Mutex` holds it directly.
+    ///
+    /// After many accesses, calling the closure overflows the stack.
     @Test func `no mutex holds a closure directly`() throws {
         for file in try SourceTree.read().files.values.joined() {
             let isFound = ["Mutex<@", "Mutex<(@", "Mutex({"].contains { file.text.hasBytes(of: $0) }

@@ -6,8 +6,8 @@ extension Head {
     ///
     /// An unknown cut is ignored: after a restart, the log may no longer contain the cut's start or its samples.
     ///
-    /// - Parameter idle: Series without samples leave memory if their newest sample was before this time (ms). If nil,
-    ///   the end of the cut is used.
+    /// - Parameter idle: A series that has no samples left in memory is removed if its newest sample was before this
+    ///   time (ms). If nil, the end of the cut is used.
     public mutating func startFinishing(
         _ id: UInt64,
         removingSeriesIdleSince idle: Int64? = nil
