@@ -170,8 +170,7 @@ extension IngesterService {
             )
             try await send(time.map { [String($0)] } ?? [], call)
         case .newestSent:
-            let time = try await ingester.newestSent(by: request.tenant)
-            try await send(time.map { [String($0)] } ?? [], call)
+            try await send(try await ingester.sentSamples(of: request.tenant).texts, call)
         case .ruleHeartbeats:
             try await send(try await ingester.ruleHeartbeats(adding: message.label), call)
         case .senders:

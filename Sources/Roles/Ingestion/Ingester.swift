@@ -34,6 +34,8 @@ public final class Ingester: IngesterClient {
     let firstChange: UInt64
     /// The number of the latest change to the samples of any tenant.
     let latestChange: Atomic<UInt64>
+    /// When the ingester last began to accept reads or writes, in milliseconds since the Unix epoch.
+    let servingSince = Mutex<Int64?>(nil)
     private let storedBefore: Mutex<StoredPast>
     let heartbeats = Mutex(RuleHeartbeats())
     private let callbacks = Mutex(Callbacks())
@@ -98,6 +100,9 @@ public final class Ingester: IngesterClient {
         // Act as if all tenants had just been flushed, because the previous run may have flushed just before it ended.
         // Responses then tell queriers not to rely on their cached list of blocks.
         if life.takesReads, !self.life.takesReads { heads.noteFlushOfAll() }
+        if life.takesReads && !self.life.takesReads || life.takesWrites && !self.life.takesWrites {
+            servingSince.withLock { $0 = now() }
+        }
         journal.lifecycle.withLock { $0 = life }
     }
 

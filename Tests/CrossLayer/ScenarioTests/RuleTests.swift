@@ -127,6 +127,42 @@ import Testing
         }
     }
 
+    @Test func `a rule does not take the samples of a failed write for a delivered backlog`() throws
+    {
+        try Scenario.play(ingestersPerZone: 2, webhook: webhook) { scenario in
+            scenario.writer.kill()
+            let (cluster, tenant) = (scenario.cluster, scenario.client.tenant)
+            let sender = SampleSender(of: tenant, in: cluster)
+            sender.start()
+            scenario.setGroup("g", every: 60, "{record: lag, expr: time() - max(clock) / 1000}")
+            func lags() -> [Double] {
+                cluster.series("lag[1h]", of: scenario.client)?.first?.values ?? []
+            }
+            try scenario.wait(atMost: 400) { lags().count >= 5 }
+            let last = try #require(
+                cluster.series("lag[1h]", of: scenario.client)?.first?.timestamps.last
+            )
+            func waitUntil(second: Int64) throws {
+                try scenario.wait { (cluster.simulator.wallClock - last) / 1000 % 60 == second }
+            }
+            try waitUntil(second: 35)
+            sender.isAway = true
+
+            // One zone stays up, and stores a write that fails shortly before the next evaluation.
+            try waitUntil(second: 54)
+            let stopped = scenario.ingesters.enumerated().filter { $0.offset % 3 > 0 }.map(
+                \.element
+            )
+            for ingester in stopped { ingester.crash() }
+            #expect(!scenario.write())
+            for ingester in stopped { ingester.start() }
+            try waitUntil(second: 20)
+            sender.isAway = false
+            try scenario.wait { lags().count >= 6 }
+            #expect(lags().filter { $0 > 15 } == [])
+        }
+    }
+
     @Test func `rules go on after ten minutes without a distributor`() throws {
         try Scenario.play(webhook: webhook) { scenario in
             scenario.setGroup(

@@ -116,6 +116,9 @@ import Testing
                 try await client.newestSent(by: TenantID("other")),
             ]
             #expect(times == [-7, nil])
+            #expect(
+                try await client.sentSamples(of: TenantID("other")) == .nothing(servingSince: 12)
+            )
         }
         #expect(seen.withLock { $0 } == [isFromClient])
     }

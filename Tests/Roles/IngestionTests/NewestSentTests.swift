@@ -22,4 +22,17 @@ import Testing
         #expect(found == [nil, 2000, 2000, 2000, 9000])
         #expect(fixture.ingester.newestSentTimes.map(\.time) == [start + 9000])
     }
+
+    @Test func `an ingester without samples tells when it last began to accept writes`()
+        async throws
+    {
+        let fixture = Fixture()
+        fixture.ingester.setLife(IngesterState(takesReads: true, takesWrites: false))
+        fixture.clock.advance(by: .milliseconds(9000))
+        fixture.ingester.setLife(.active)
+        fixture.clock.advance(by: .milliseconds(1000))
+        fixture.ingester.setLife(.active)
+        let sent = try await fixture.ingester.sentSamples(of: .anonymous)
+        #expect(sent == .nothing(servingSince: Fixture.start + 9000))
+    }
 }

@@ -97,6 +97,23 @@ import Testing
         #expect(counts == [4, 2, 2, 1, 1, 1, 1, 1, 1, 1, 1, 0])
     }
 
+    @Test func `a source tenant that the ingesters have forgotten still holds back its group`()
+        throws
+    {
+        let (key, other) = (try Self.key("a", 0), try TenantID("b"))
+        var group = RuleGroup(name: "g0", interval: Self.minute)
+        group.sourceTenants = [key.tenant, other]
+        var queue = GroupQueue(settings: RulingSettings())
+        queue.replaceGroups([key: group], at: 0)
+        queue.begin(queue.keep(HeldPartition.all), with: [:], at: 0)
+        let reports: [[TenantID: Int64]] = [
+            [key.tenant: 10], [key.tenant: 20, other: 15], [:], [key.tenant: 40],
+            [key.tenant: 50, other: 60],
+        ]
+        let earliest = reports.map { queue.earliest(of: $0, readBy: key) }
+        #expect(earliest == [10, 15, nil, 15, 50])
+    }
+
     @Test func `a newest sample from a clock that was a day ahead is forgotten`() throws {
         let key = try Self.key("a", 0)
         let now = 100 * Self.minute

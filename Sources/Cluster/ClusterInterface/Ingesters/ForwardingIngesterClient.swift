@@ -118,6 +118,10 @@ extension ForwardingIngesterClient {
         try await forward(.other) { try await $0.newestSent(by: tenant) }
     }
 
+    public func sentSamples(of tenant: TenantID) async throws -> SentSamples {
+        try await forward(.other) { try await $0.sentSamples(of: tenant) }
+    }
+
     public func changes(of tenant: TenantID, in range: TimeRange) async throws -> [SampleChange] {
         try await forward(.samples(SelectRequest(tenant: tenant, matchers: [], range: range))) {
             try await $0.changes(of: tenant, in: range)

@@ -105,6 +105,9 @@ public protocol IngesterClient: Sendable {
     /// - Returns: Milliseconds since the Unix epoch; nil if no sample has arrived since the ingester started.
     func newestSent(by tenant: TenantID) async throws -> Int64?
 
+    /// Like ``newestSent(by:)``, but an ingester without such a sample also tells since when it has been serving.
+    func sentSamples(of tenant: TenantID) async throws -> SentSamples
+
     /// Returns the stamp of the ingester's write-ahead log, a number that increases as the log grows.
     ///
     /// `lastSeen` is the stamp that the caller saw last. If the log has never had that stamp, the ingester is running
@@ -206,6 +209,10 @@ extension IngesterClient {
     /// By default the call is refused: nil would wrongly mean that the tenant sends nothing.
     public func newestSent(by tenant: TenantID) async throws -> Int64? {
         throw IngesterError.invalidRequest("it does not know the newest sample of a tenant")
+    }
+
+    public func sentSamples(of tenant: TenantID) async throws -> SentSamples {
+        try await newestSent(by: tenant).map { .newest($0) } ?? .nothing(servingSince: nil)
     }
 
     public func logStamp(lastSeen: Int64) async throws -> Int64 {

@@ -92,13 +92,16 @@ extension RemoteIngesterClient {
     }
 
     package func newestSent(by tenant: TenantID) async throws -> Int64? {
+        try await sentSamples(of: tenant).newestTime
+    }
+
+    package func sentSamples(of tenant: TenantID) async throws -> SentSamples {
         let request = SelectRequest(tenant: tenant, matchers: [], range: .all)
         do {
-            let answer: [String] = try await read(.newestSent, SelectMessage(request))
-            return answer.first.flatMap { Int64($0) }
+            return SentSamples(texts: try await read(.newestSent, SelectMessage(request)))
         } catch TransportError.notSupported {
             // Ingesters of earlier versions do not have this method.
-            return nil
+            return .nothing(servingSince: nil)
         }
     }
 

@@ -110,6 +110,11 @@ extension Ingester {
         try readable(tenant)?.state.withReadLock { $0.recent.newestSent }
     }
 
+    public func sentSamples(of tenant: TenantID) async throws -> SentSamples {
+        try await newestSent(by: tenant).map { .newest($0) }
+            ?? .nothing(servingSince: servingSince.withLock { $0 })
+    }
+
     public func changes(of tenant: TenantID, in range: TimeRange) async throws -> [SampleChange] {
         let head = try readable(tenant)
         return [SampleChange(range: .all, number: firstChange)]

@@ -192,11 +192,9 @@ final class ReadGate: Sendable {
         }
     }
 
-    /// The timestamp of the newest sample that clients have sent to any ingester; nil if there is none.
+    /// See ``Fetcher/newestSent(by:)``.
     func newestSent(by tenant: TenantID) async throws -> Int64? {
-        let readers = fetcher.directory.readers(of: tenant)
-        return try await fetcher.ask(readers, within: nil) { try await $1.newestSent(by: tenant) }
-            .answer.compactMap(\.self).max()
+        try await fetcher.newestSent(by: tenant)
     }
 
     /// - Throws: ``QueryError/limit(_:)`` if the reads of a tenant are blocked.

@@ -10,12 +10,23 @@ extension GroupQueue {
         }
     }
 
+    /// The earliest of the newest timestamps of a group's source tenants; nil if the ingesters report none.
+    ///
+    /// A source that the ingesters no longer report after a restart counts with its last known timestamp.
+    mutating func earliest(of newestSent: [TenantID: Int64], readBy key: RuleGroupKey) -> Int64? {
+        guard let entry = entries[key], !newestSent.isEmpty else { return newestSent.values.min() }
+        let times = entry.sourceTimes.filter { entry.group.sourceTenants.contains($0.key) }
+            .merging(newestSent) { _, new in new }
+        entries[key]?.sourceTimes = times
+        return times.values.min()
+    }
+
     /// Makes a group wait if the senders may have a backlog, even if no evaluation has failed.
     ///
-    /// A backlog is suspected if the senders' samples are later than usual, or if the ingesters have restarted and no
-    /// sample has arrived since.
+    /// A backlog is suspected if the senders' samples are later than usual, or if so many ingesters have restarted that
+    /// writes may have failed, and no sample has reached them since.
     ///
-    /// - Parameter newestSent: The timestamp of the newest sample that the ingesters have accepted since they started.
+    /// - Parameter newestSent: The timestamp of the tenant's newest sample; nil after such a restart.
     /// - Returns: Whether the group may have to wait, and whether its tenant's samples have just become late.
     mutating func note(
         newestSent: Int64?,
@@ -24,17 +35,16 @@ extension GroupQueue {
         at now: Int64
     ) -> (mayWait: Bool, hasBecomeLate: Bool) {
         state.note(newestSent: newestSent, at: now)
-        var hasBecomeLate = false
+        let isWaiting = entries[key]?.backlog != nil
+        var isLate = newestSent == nil && entries[key]?.hadSentSamples == true
         if var arrival = state.arrival {
-            let isWaiting = entries[key]?.backlog != nil
-            let isLate = entries[key]?.lags.note(&arrival, isWaiting: isWaiting, at: now)
-            hasBecomeLate = isLate == true && !isWaiting
-            if hasBecomeLate { beginWait(of: key.tenant) }
+            if entries[key]?.lags.note(&arrival, isWaiting: isWaiting, at: now) == true {
+                isLate = true
+            }
             state.arrival = arrival
         }
-        if newestSent == nil, entries[key]?.hadSentSamples == true, entries[key]?.backlog == nil {
-            entries[key]?.backlog = BacklogWait(start: now)
-        }
+        let hasBecomeLate = isLate && !isWaiting
+        if hasBecomeLate { beginWait(of: key.tenant) }
         entries[key]?.hadSentSamples = newestSent != nil
         return (entries[key]?.backlog != nil, hasBecomeLate)
     }

@@ -20,7 +20,7 @@ extension GroupState {
     /// A timestamp well ahead of `now` stems from a clock that has jumped. It is dropped, because it would hide every
     /// outage of the senders until that time.
     ///
-    /// - Parameter time: The newest timestamp in the ingesters; nil if no sample has arrived since they started.
+    /// - Parameter time: The newest timestamp in the ingesters; nil if they do not know it, for example after a restart.
     mutating func note(newestSent time: Int64?, at now: Int64) {
         let latest = now + GroupQueue.clockTolerance
         if let saved = arrival?.newest, saved > latest { arrival = nil }

@@ -1,3 +1,5 @@
+internal import MetricsModel
+
 /// A group that this worker evaluates.
 ///
 /// Times are milliseconds since the Unix epoch.
@@ -48,6 +50,8 @@ struct ScheduledGroup: Sendable {
     ///
     /// Ingesters report only samples that have arrived since they started.
     var hadSentSamples = false
+    /// The last known timestamp of the newest sample of each tenant that the group reads.
+    var sourceTimes: [TenantID: Int64] = [:]
     var reminder = AlertReminder()
     /// The receipts that arrived during an evaluation or a ``RuleMatching``, which work on a copy of the state.
     var receipts: [AlertReceipt] = []

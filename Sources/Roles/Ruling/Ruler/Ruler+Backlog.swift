@@ -13,15 +13,13 @@ extension Ruler {
     /// If the group has several source tenants, the newest timestamp is looked up for each, and the earliest one is
     /// returned.
     func newestSent(for due: DueGroup, at now: Int64) async throws -> Int64? {
-        var times: [Int64?] = []
+        var times: [TenantID: Int64] = [:]
         for tenant in due.group.sourceTenants.isEmpty ? [due.key.tenant] : due.group.sourceTenants {
-            times.append(
-                try await newestSent.answer(for: tenant, at: now) {
-                    try await evaluator.evaluator.newestSent(by: tenant)
-                }
-            )
+            times[tenant] = try await newestSent.answer(for: tenant, at: now) {
+                try await evaluator.evaluator.newestSent(by: tenant)
+            }
         }
-        return times.compactMap(\.self).min()
+        return queue.withLock { $0.earliest(of: times, readBy: due.key) }
     }
 
     /// The evaluation times of a group that need not wait for samples or recordings.

@@ -64,6 +64,10 @@ final class FakeIngester: IngesterClient {
 
     func newestSent(by tenant: TenantID) async throws -> Int64? { tenant == .anonymous ? -7 : nil }
 
+    func sentSamples(of tenant: TenantID) async throws -> SentSamples {
+        try await newestSent(by: tenant).map { .newest($0) } ?? .nothing(servingSince: 12)
+    }
+
     /// Echoes the range, so that a test can check that it arrived.
     func changes(of tenant: TenantID, in range: TimeRange) async throws -> [SampleChange] {
         [SampleChange(range: .all, number: 1), SampleChange(range: range, number: .max)]

@@ -33,6 +33,12 @@ struct MemoryIngester: IngesterClient {
     var wholeSince = Int64.min
     /// Empty by default, as for an ingester that does not record changes.
     var changes: [SampleChange] = []
+    var sent = SentSamples.nothing(servingSince: nil)
+
+    func sentSamples(of tenant: TenantID) async throws -> SentSamples {
+        guard mood == .well else { throw IngesterError.notAcceptingReads(state: "a test") }
+        return sent
+    }
 
     func write(_ batch: WriteBatch) async throws -> WriteAnswer {
         throw IngesterError.notAcceptingWrites(state: "a test")

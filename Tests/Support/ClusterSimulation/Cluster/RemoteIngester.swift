@@ -81,9 +81,9 @@ struct RemoteIngester: ForwardingIngesterClient {
         return hidesFlush ? .complete(hasFlushedLately: false) : end
     }
 
-    func newestSent(by tenant: TenantID) async throws -> Int64? {
-        let time = try await call { try await $0.newestSent(by: tenant) }
-        return plantedBug == .sendersIgnored ? nil : time
+    func sentSamples(of tenant: TenantID) async throws -> SentSamples {
+        let sent = try await call { try await $0.sentSamples(of: tenant) }
+        return plantedBug == .sendersIgnored ? .nothing(servingSince: nil) : sent
     }
 
     private func isInPresentShard(of tenant: TenantID) -> Bool {
