@@ -135,6 +135,34 @@ import Testing
         }
     }
 
+    @Test(arguments: [false, true])
+    func `a flush that cannot be repeated is reported for its tenant if commits were lost`(
+        losesCommits: Bool
+    ) throws {
+        try Scenario.play(settings: Self.real) { scenario in
+            let (stalled, ingester) = (scenario.cluster.clients[1], scenario.ingesters[0])
+            #expect(scenario.succeeds { await stalled.write(tries: 4) })
+            let standby = scenario.database.copy()
+            scenario.cluster.refusedTenants[ingester.name] = stalled.tenant
+            #expect(!scenario.flush())
+            scenario.wait(10)
+            if losesCommits { standby(scenario.database) }
+            scenario.database.startServer(clockError: 0)
+            scenario.cluster.mayRecordLoss = losesCommits
+            scenario.wait(5)
+            try scenario.wait { scenario.database.unchecked.isEmpty }
+            // Queriers read the end of the wait within a second.
+            scenario.wait(2)
+            let losses = scenario.database.losses
+            #expect(losses.map(\.tenant) == (losesCommits ? [stalled.tenant] : []))
+            #expect(losses.allSatisfy { $0.cause == .flushUnconfirmed })
+            #expect(scenario.query() == [true, true])
+            #expect(scenario.cluster.figures[.lossWarning] == 0)
+            #expect(scenario.query(as: stalled) == [true, true])
+            #expect((scenario.cluster.figures[.lossWarning] > 0) == losesCommits)
+        }
+    }
+
     @Test func `a gap that stays open does not make ingesters flush other tenants again`() throws {
         try play { scenario, _ in
             scenario.ingesters[0].crash()

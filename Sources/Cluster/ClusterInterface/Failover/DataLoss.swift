@@ -31,6 +31,8 @@ public struct DataLoss: Sendable, Hashable {
         package static let deletionRepeated = Cause(rawValue: "deletion_repeated")
         /// The database lost blocks of an import or backfill.
         package static let importLost = Cause(rawValue: "import_lost")
+        /// The database may have lost an unconfirmed block, and the ingester that has its samples cannot flush them.
+        package static let flushUnconfirmed = Cause(rawValue: "flush_unconfirmed")
 
         /// The cause as a clause for use in messages.
         public var text: String {
@@ -46,6 +48,8 @@ public struct DataLoss: Sendable, Hashable {
                 "a deletion was repeated, which also removes matching samples that were written after it"
             case .importLost:
                 "the database went back to a state before an import or backfill, which may have to be repeated"
+            case .flushUnconfirmed:
+                "the database may have lost a flush in a failover, and an ingester has failed to repeat it"
             default: rawValue
             }
         }

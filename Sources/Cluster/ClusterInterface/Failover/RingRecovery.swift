@@ -13,7 +13,10 @@ package protocol RingRecovery: Sendable {
     ///
     /// Other replicas may have omitted these samples from their own blocks. If the database has lost the commit, this
     /// ingester has the only copy.
-    func storeUnconfirmedBlocks(in term: String) async -> Bool
+    ///
+    /// - Parameter mayLackCommits: Whether the database may have lost commits. If so, a data loss is recorded for each
+    ///   tenant whose flush keeps failing.
+    func storeUnconfirmedBlocks(in term: String, mayLackCommits: Bool) async throws -> Bool
 
     /// Whether all queriers have had time to read a ring that lists this ingester.
     ///

@@ -60,7 +60,7 @@ final class IngesterRingRecovery: RingRecovery {
         try await memory.compare(in: term)
     }
 
-    func storeUnconfirmedBlocks(in term: String) async -> Bool {
+    func storeUnconfirmedBlocks(in term: String, mayLackCommits: Bool) async throws -> Bool {
         guard builder.settings.membership.replicationFactor > 1 else { return true }
         guard let report = await ingester.flushUnconfirmed() else { return false }
         guard let failure = report.failures.first else { return true }
@@ -69,6 +69,8 @@ final class IngesterRingRecovery: RingRecovery {
             return state.failures.count
         }
         guard count >= Self.flushAttempts else { return false }
+        guard mayLackCommits else { return true }
+        for loss in ingester.unconfirmedFlushes { try await builder.store.record(loss) }
         builder.logger.error(
             "cannot repeat an interrupted flush; if the database has lost its blocks, only this ingester has the samples",
             metadata: ["tenant": "\(failure.tenant)", "error": "\(failure.cause)"]

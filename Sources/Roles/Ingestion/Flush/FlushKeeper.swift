@@ -247,7 +247,13 @@ public final class FlushKeeper: BlockStore {
     ) async throws {
         let wentBack = own.wentBack || state.withLock { $0.report.wentBack }
         if isComplete, wentBack, try await ring?.isKnownToQueriers() == false { return }
-        if isComplete, await ring?.storeUnconfirmedBlocks(in: term) == false { return }
+        let mayLackCommits = wentBack || own.isDoubtful
+        if isComplete,
+            try await ring?.storeUnconfirmedBlocks(in: term, mayLackCommits: mayLackCommits)
+                == false
+        {
+            return
+        }
         try await history.noteChecked(instance, in: term, isComplete: isComplete)
     }
 

@@ -1,4 +1,5 @@
-internal import ClusterInterface
+package import ClusterInterface
+internal import HeadStorage
 internal import MetricsModel
 
 extension Ingester {
@@ -44,11 +45,23 @@ extension Ingester {
     /// - Returns: nil while the replay is running, because the log may still hold such cuts.
     package func flushUnconfirmed() async -> FlushReport? {
         guard life.takesReads else { return replayer.gate.hasFailed ? FlushReport() : nil }
-        let due = heads.all.filter { head in
-            head.state.withReadLock { !$0.unconfirmedBlocks.isEmpty || !$0.replayedCuts.isEmpty }
-        }
+        let due = heads.all.filter { head in head.state.withReadLock { $0.hasUnconfirmedCuts } }
         guard !due.isEmpty else { return FlushReport() }
         return await flusher.flush(due, isUrgent: true) { _, _ in nil }
+    }
+
+    /// For each tenant that ``flushUnconfirmed()`` has yet to flush, the time range of its pending cuts.
+    package var unconfirmedFlushes: [DataLoss] {
+        heads.all.compactMap { head in
+            let windows = head.state.withReadLock { state in
+                state.hasUnconfirmedCuts
+                    ? state.pendingCuts.flatMap { state.head.cutWindows($0) } : []
+            }
+            guard let first = windows.min(), let last = windows.max() else { return nil }
+            let (end, overflows) = last.addingReportingOverflow(settings.blockDuration)
+            let range = TimeRange(start: first, end: overflows ? .max : end)
+            return DataLoss(tenant: head.tenant, range: range, cause: .flushUnconfirmed)
+        }
     }
 
     /// The age in milliseconds of the oldest sample that may not be in a block yet, measured from its arrival; nil if
@@ -71,6 +84,9 @@ extension Ingester {
 }
 
 extension TenantHead.State {
+    /// Whether the database may have committed a block of a pending cut without this ingester learning of it.
+    fileprivate var hasUnconfirmedCuts: Bool { !unconfirmedBlocks.isEmpty || !replayedCuts.isEmpty }
+
     /// The ``Ingester/unstoredAge`` of this tenant.
     fileprivate func unstoredAge(at now: Int64) -> Int64? {
         // A time in the future was recorded before the clock was set back. It says nothing about the samples that have
