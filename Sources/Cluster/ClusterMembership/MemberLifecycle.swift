@@ -269,7 +269,6 @@ package final class MemberLifecycle: Sendable {
     ///
     /// The ingester returns to service without waiting for these tenants.
     private func restore() async {
-        // Back off, because the ingester accepts writes meanwhile, and frequent attempts would store many small blocks.
         let backoff = Backoff(first: Self.flushPause, longest: Self.longestFlushPause)
         var failures = 0
         func pause() async -> Bool {

@@ -101,6 +101,10 @@ public struct RingMembership: Sendable {
     private var isReplayed = false
     private var wantsReadOnly = false
     private var isResumed = false
+    /// Whether the ingester has applied its missed deletions, but its row in the store may still list them.
+    ///
+    /// The ingester accepts no writes meanwhile, because after a crash it would apply the deletions to the new samples.
+    private var isRestoreUnconfirmed = false
     /// Whether the ingester should serve under the ring row of its previous run, without registering.
     ///
     /// The caller sets it if the store is unavailable and the last known ring has that row. It takes effect at the next
@@ -173,7 +177,7 @@ public struct RingMembership: Sendable {
         case (_, .heartbeatStored):
             if isNewcomer, joinEnd == nil { joinEnd = now + timing.joinMilliseconds }
             nextCall = now + timing.heartbeatMilliseconds
-            return []
+            return confirmRestore()
         case (_, .storeFailed):
             nextCall = now + timing.retryMilliseconds
             return []
@@ -188,7 +192,7 @@ public struct RingMembership: Sendable {
             return readOnlyRequested(wanted)
         case (.restoring, .stopRequested):
             wantsStop = true
-            return [.serve(reads: true, writes: false)]
+            return []
         case (.starting, .stopRequested):
             return stopRequested()
         case (.serving, .stopRequested):
@@ -252,7 +256,8 @@ public struct RingMembership: Sendable {
         guard !isNewcomer else { return effects + serveIfReady() }
         member.state = .joining
         let ready = serveIfReady()
-        return effects + (ready.isEmpty ? [.serve(reads: false, writes: true)] + beat() : ready)
+        guard ready.isEmpty else { return effects + ready }
+        return effects + [.serve(reads: false, writes: member.deletionsSeen == nil)] + beat()
     }
 
     /// Starts serving if the ingester is registered and has replayed its log.
@@ -266,34 +271,40 @@ public struct RingMembership: Sendable {
     private mutating func serve() -> [Effect] {
         phase = .serving
         member.state = wantsReadOnly || isNewcomer ? .readOnly : .active
-        return [.serve(reads: true, writes: member.state.takesWrites)] + beat()
+        let writes = member.state.takesWrites && !isRestoreUnconfirmed
+        return [.serve(reads: true, writes: writes)] + beat()
     }
 
     /// Enters ``Phase/restoring``, in which an ingester that has missed deletions flushes all its samples.
     ///
     /// Queriers skip the member meanwhile, because it is either joining or a new member whose row has no tokens.
-    /// Samples that arrive during this phase are flushed like the samples that the ingester already held.
+    /// The ingester accepts no writes, because the missed deletions would be applied to the new samples too.
     private mutating func restore() -> [Effect] {
         phase = .restoring
-        guard member.state != .pending else {
-            return [.serve(reads: true, writes: false), .flushEverything]
-        }
+        let serve = Effect.serve(reads: true, writes: false)
+        guard member.state != .pending else { return [serve, .flushEverything] }
         member.state = .joining
-        return [.serve(reads: true, writes: !wantsReadOnly)] + beat() + [.flushEverything]
+        return [serve] + beat() + [.flushEverything]
     }
 
     private mutating func restored() -> [Effect] {
         member.deletionsSeen = nil
+        isRestoreUnconfirmed = true
         return [.setDeletionsSeen(nil)] + (wantsStop ? stopRequested() : serve())
+    }
+
+    /// Begins to accept writes if the heartbeat that was just stored is the latest one.
+    private mutating func confirmRestore() -> [Effect] {
+        guard isRestoreUnconfirmed, pendingCallCount == 0 else { return [] }
+        isRestoreUnconfirmed = false
+        return phase == .serving && member.state == .active
+            ? [.serve(reads: true, writes: true)] : []
     }
 
     private mutating func readOnlyRequested(_ wanted: Bool) -> [Effect] {
         guard wanted != wantsReadOnly else { return [] }
         wantsReadOnly = wanted
         if phase == .starting, isResumed { return [.serve(reads: true, writes: !wanted)] }
-        if phase == .restoring {
-            return [.serve(reads: true, writes: member.state.takesWrites && !wanted && !wantsStop)]
-        }
         guard phase == .serving else { return [] }
         return drainEnd == nil ? serve() : stopRequested()
     }

@@ -148,14 +148,14 @@ import Testing
 
     // MARK: Deletions that were carried out without it
 
-    @Test func `an ingester that missed deletions flushes before queries ask it`() {
+    @Test func `an ingester that missed deletions flushes before it accepts writes and queries`() {
         var life = Self.life()
         _ = life.handle(.started, at: 0)
         let row = Self.row(epoch: 2, tokens: [1, 2], deletionsSeen: 7)
         let registered = life.handle(.registered(row, others: []), at: 1)
         #expect(
             registered == [
-                .setDeletionsSeen(7), .serve(reads: false, writes: true), .heartbeat(life.member),
+                .setDeletionsSeen(7), .serve(reads: false, writes: false), .heartbeat(life.member),
             ]
         )
         #expect(life.member.deletionsSeen == 7)
@@ -165,16 +165,19 @@ import Testing
         #expect(life.member.state == .joining)
         #expect(
             replayed == [
-                .serve(reads: true, writes: true), .heartbeat(life.member), .flushEverything,
+                .serve(reads: true, writes: false), .heartbeat(life.member), .flushEverything,
             ]
         )
         let restored = life.handle(.flushed, at: 3)
         #expect(life.member.state == .active && life.member.deletionsSeen == nil)
         #expect(
             restored == [
-                .setDeletionsSeen(nil), .serve(reads: true, writes: true), .heartbeat(life.member),
+                .setDeletionsSeen(nil), .serve(reads: true, writes: false), .heartbeat(life.member),
             ]
         )
+        // The first two heartbeats still list the missed deletions.
+        let confirmed = (0..<3).map { _ in life.handle(.heartbeatStored, at: 4) }
+        #expect(confirmed == [[], [], [.serve(reads: true, writes: true)]])
     }
 
     @Test func `an ingester that registers again and has missed deletions flushes, too`() {
@@ -185,7 +188,7 @@ import Testing
         #expect(life.phase == .restoring && life.member.state == .joining)
         #expect(
             effects == [
-                .setDeletionsSeen(0), .serve(reads: true, writes: true), .heartbeat(life.member),
+                .setDeletionsSeen(0), .serve(reads: true, writes: false), .heartbeat(life.member),
                 .flushEverything,
             ]
         )
@@ -197,19 +200,18 @@ import Testing
         #expect(life.phase == .serving)
     }
 
-    @Test func `requests to stop or to take no writes are obeyed during that flush`() {
+    @Test func `requests to stop or to take no writes are obeyed after that flush`() {
         var life = Self.life()
         _ = life.handle(.started, at: 0)
         let row = Self.row(epoch: 2, tokens: [1, 2], deletionsSeen: 7)
         _ = life.handle(.registered(row, others: []), at: 1)
         _ = life.handle(.logReplayed, at: 2)
-        #expect(
-            life.handle(.readOnlyRequested(true), at: 3) == [.serve(reads: true, writes: false)]
-        )
-        #expect(
-            life.handle(.readOnlyRequested(false), at: 4) == [.serve(reads: true, writes: true)]
-        )
-        #expect(life.handle(.stopRequested, at: 5) == [.serve(reads: true, writes: false)])
+        #expect(life.handle(.readOnlyRequested(true), at: 3).isEmpty)
+        var readOnly = life
+        _ = readOnly.handle(.flushed, at: 4)
+        #expect(readOnly.member.state == .readOnly)
+        #expect(life.handle(.readOnlyRequested(false), at: 4).isEmpty)
+        #expect(life.handle(.stopRequested, at: 5).isEmpty)
         let effects = life.handle(.flushed, at: 6)
         #expect(life.phase == .flushing && life.member.state == .leaving)
         #expect(
