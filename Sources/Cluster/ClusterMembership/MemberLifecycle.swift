@@ -11,6 +11,8 @@ package final class MemberLifecycle: Sendable {
         case announced(MemberState)
         /// The ``LeaveGate`` has allowed the ingester to leave.
         case spared
+        /// The missed deletions are applied; the ingester may have begun to leave meanwhile.
+        case restored
     }
 
     /// The progress of an ingester through the ``LeaveGate``.
@@ -210,6 +212,7 @@ package final class MemberLifecycle: Sendable {
                 runState.knownAt = clock.uptime + propagationDelay.milliseconds
             }
             return []
+        case .restored: return runState.membership.phase == .restoring ? [.flushed] : []
         case .spared:
             runState.passage = .through
             return [.stopRequested]
@@ -249,7 +252,9 @@ package final class MemberLifecycle: Sendable {
     }
 
     private func replayLog() async {
-        if await participant.replayLog() { feed.yield(.event(.logReplayed)) }
+        guard await participant.replayLog() else { return }
+        feed.yield(.event(.logReplayed))
+        await retryUnrestoredTenants()
     }
 
     /// Retries the flush until all samples are stored.
@@ -269,19 +274,26 @@ package final class MemberLifecycle: Sendable {
     ///
     /// The ingester returns to service without waiting for these tenants.
     private func restore() async {
-        let backoff = Backoff(first: Self.flushPause, longest: Self.longestFlushPause)
         var failures = 0
-        func pause() async -> Bool {
-            failures += 1
-            return (try? await clock.sleep(backoff.wait(afterFailures: failures))) != nil
-        }
         while !(await participant.restore()) {
-            guard await pause() else { return }
+            guard await pause(counting: &failures) else { return }
         }
-        feed.yield(.event(.flushed))
-        while participant.deletionsSeenByUnrestored != nil, await pause() {
+        feed.yield(.restored)
+        await retryUnrestoredTenants()
+    }
+
+    private func retryUnrestoredTenants() async {
+        var failures = 0
+        while participant.hasUnrestoredTenants, await pause(counting: &failures) {
             _ = await participant.restore()
         }
+    }
+
+    /// Waits longer after each failure, and returns false if the task is cancelled.
+    private func pause(counting failures: inout Int) async -> Bool {
+        failures += 1
+        let backoff = Backoff(first: Self.flushPause, longest: Self.longestFlushPause)
+        return (try? await clock.sleep(backoff.wait(afterFailures: failures))) != nil
     }
 
     /// Makes one call to the store.
@@ -296,9 +308,6 @@ package final class MemberLifecycle: Sendable {
         case .heartbeat(let member):
             var row = gaps.described(member, unstoredAge: participant.unstoredAge)
             row.stalled = participant.stalledFlushes
-            // Keep the number in the row while any tenant needs it, so that the ingester restores again after a crash.
-            row.deletionsSeen = [member.deletionsSeen, participant.deletionsSeenByUnrestored]
-                .compactMap(\.self).min()
             return await outcome(for: member) { [row] in
                 try await store.heartbeat(row)
                 feed.yield(.announced(row.state))

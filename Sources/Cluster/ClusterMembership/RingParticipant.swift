@@ -28,14 +28,14 @@ package protocol RingParticipant: Sendable {
     /// See ``RingMembership/Effect/setDeletionsSeen(_:)``.
     func setDeletionsSeen(_ number: Int64?)
 
-    /// The lowest deletion mark of the tenants that ``restore()`` has left behind; nil if there are no such tenants.
-    var deletionsSeenByUnrestored: Int64? { get }
+    /// Whether ``restore()`` has left tenants behind, in this run or in an earlier one.
+    var hasUnrestoredTenants: Bool { get }
 
     /// Flushes the samples that missed deletions may cover, and applies these deletions.
     ///
     /// A tenant whose flush fails is left behind, and its reads are refused until a later call succeeds.
     ///
-    /// - Returns: Whether each tenant is now either restored or left behind.
+    /// - Returns: Whether every tenant is now restored, except those that the disk lists as left behind.
     func restore() async -> Bool
 
     /// Rebuilds the memory from the log of the last run.

@@ -2,7 +2,9 @@
 public enum MemberState: String, Sendable, CaseIterable, Codable {
     /// The member has registered, but gets no requests yet; it has tokens only if it has restarted.
     case pending = "PENDING"
-    /// The member has tokens and replays its log; accepts writes only.
+    /// The member has tokens, and replays its log or applies missed deletions.
+    ///
+    /// It answers no reads, and accepts writes unless it has missed deletions.
     case joining = "JOINING"
     /// Accepts writes and reads.
     case active = "ACTIVE"
@@ -45,7 +47,7 @@ public struct RingMember: Sendable, Equatable {
     ///
     /// The member has missed all deletions with higher numbers; the value is nil if it has missed none. The store
     /// reports the value when the member registers again. The member then repeats the value in its heartbeats until it
-    /// has flushed the samples that it held when it registered.
+    /// has flushed its old samples, or has noted on its disk which of them are still unflushed.
     public var deletionsSeen: Int64?
     /// The randomly generated name that identifies the cluster; the store sets it.
     public var cluster = ""

@@ -1,9 +1,10 @@
 /// A state machine for one ingester on the ring, which registers, replays its log, serves, flushes and leaves.
 ///
 /// The caller passes events in and carries out the returned effects. Replay and registration run concurrently, so an
-/// ingester answers reads after its replay even while the store is unavailable. It accepts writes once it is
-/// registered. If the store is unavailable, it also accepts writes without registering, provided that the last known
-/// ring still has the row of its previous run. Invariant: there are no effects after ``Phase/stopped``.
+/// ingester answers reads after its replay even while the store is unavailable. It accepts writes once it is registered
+/// and has applied any missed deletions. If the store is unavailable, it also accepts writes without registering,
+/// provided that the last known ring still has the row of its previous run. Invariant: there are no effects after
+/// ``Phase/stopped``.
 public struct RingMembership: Sendable {
     /// The intervals at which the ingester calls the store, and the waits when it joins or leaves.
     public struct Timing: Sendable, Equatable {
@@ -101,10 +102,11 @@ public struct RingMembership: Sendable {
     private var isReplayed = false
     private var wantsReadOnly = false
     private var isResumed = false
-    /// Whether the ingester has applied its missed deletions, but its row in the store may still list them.
+    /// The number of unanswered store calls that still list deletions which the ingester has applied since.
     ///
-    /// The ingester accepts no writes meanwhile, because after a crash it would apply the deletions to the new samples.
-    private var isRestoreUnconfirmed = false
+    /// It becomes nil when a later heartbeat is stored. Until then the ingester accepts no writes, because after a crash
+    /// it would apply the deletions to the new samples.
+    private var staleCallCount: Int?
     /// Whether the ingester should serve under the ring row of its previous run, without registering.
     ///
     /// The caller sets it if the store is unavailable and the last known ring has that row. It takes effect at the next
@@ -141,6 +143,7 @@ public struct RingMembership: Sendable {
     public mutating func handle(_ event: Event, at now: Int64) -> [Effect] {
         if event.answersCall { pendingCallCount = max(0, pendingCallCount - 1) }
         let effects = decide(event, at: now)
+        if event.answersCall { staleCallCount = staleCallCount.map { max(0, $0 - 1) } }
         pendingCallCount += effects.count(where: \.callsStore)
         return effects
     }
@@ -190,10 +193,7 @@ public struct RingMembership: Sendable {
             return callIfDue(at: now)
         case (_, .readOnlyRequested(let wanted)):
             return readOnlyRequested(wanted)
-        case (.restoring, .stopRequested):
-            wantsStop = true
-            return []
-        case (.starting, .stopRequested):
+        case (.starting, .stopRequested), (.restoring, .stopRequested):
             return stopRequested()
         case (.serving, .stopRequested):
             return drain(at: now)
@@ -271,7 +271,7 @@ public struct RingMembership: Sendable {
     private mutating func serve() -> [Effect] {
         phase = .serving
         member.state = wantsReadOnly || isNewcomer ? .readOnly : .active
-        let writes = member.state.takesWrites && !isRestoreUnconfirmed
+        let writes = member.state.takesWrites && staleCallCount == nil
         return [.serve(reads: true, writes: writes)] + beat()
     }
 
@@ -289,14 +289,14 @@ public struct RingMembership: Sendable {
 
     private mutating func restored() -> [Effect] {
         member.deletionsSeen = nil
-        isRestoreUnconfirmed = true
+        staleCallCount = pendingCallCount
         return [.setDeletionsSeen(nil)] + (wantsStop ? stopRequested() : serve())
     }
 
-    /// Begins to accept writes if the heartbeat that was just stored is the latest one.
+    /// Begins to accept writes if the heartbeat that was just stored has removed the missed deletions from the row.
     private mutating func confirmRestore() -> [Effect] {
-        guard isRestoreUnconfirmed, pendingCallCount == 0 else { return [] }
-        isRestoreUnconfirmed = false
+        guard staleCallCount == 0 else { return [] }
+        staleCallCount = nil
         return phase == .serving && member.state == .active
             ? [.serve(reads: true, writes: true)] : []
     }

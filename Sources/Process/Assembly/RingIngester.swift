@@ -94,6 +94,7 @@ package struct RingIngester: Sendable {
             of: IngesterMember(
                 node: node,
                 name: name,
+                disk: builder.environment.disk,
                 gaps: gaps,
                 readiness: readiness,
                 clock: builder.clock,

@@ -29,7 +29,7 @@ import Testing
 
         func setDeletionsSeen(_ number: Int64?) {}
 
-        var deletionsSeenByUnrestored: Int64? { nil }
+        var hasUnrestoredTenants: Bool { false }
 
         func restore() async -> Bool { await flushAll() }
 

@@ -200,7 +200,7 @@ import Testing
         #expect(life.phase == .serving)
     }
 
-    @Test func `requests to stop or to take no writes are obeyed after that flush`() {
+    @Test func `an ingester that stops during that flush leaves the missed deletions in its row`() {
         var life = Self.life()
         _ = life.handle(.started, at: 0)
         let row = Self.row(epoch: 2, tokens: [1, 2], deletionsSeen: 7)
@@ -211,13 +211,12 @@ import Testing
         _ = readOnly.handle(.flushed, at: 4)
         #expect(readOnly.member.state == .readOnly)
         #expect(life.handle(.readOnlyRequested(false), at: 4).isEmpty)
-        #expect(life.handle(.stopRequested, at: 5).isEmpty)
-        let effects = life.handle(.flushed, at: 6)
+        let effects = life.handle(.stopRequested, at: 5)
         #expect(life.phase == .flushing && life.member.state == .leaving)
+        #expect(life.member.deletionsSeen == 7)
         #expect(
             effects == [
-                .setDeletionsSeen(nil), .serve(reads: true, writes: false),
-                .heartbeat(life.member), .flushEverything,
+                .serve(reads: true, writes: false), .heartbeat(life.member), .flushEverything,
             ]
         )
         #expect(life.handle(.flushed, at: 7) == [.unregister(life.member)])

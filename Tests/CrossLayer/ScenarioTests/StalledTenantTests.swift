@@ -89,6 +89,8 @@ import Testing
             scenario.cluster.refusedTenants[returning.name] = stalled.tenant
             returning.start()
             try scenario.waitUntilReady()
+            #expect(scenario.database.members[returning.instance]?.member.deletionsSeen == nil)
+            #expect(returning.disk.texts["unrestored-tenants"] != nil)
             if restarts {
                 returning.crash()
                 returning.start()
@@ -102,10 +104,23 @@ import Testing
             #expect(scenario.query(as: stalled) == [false, false])
 
             scenario.cluster.refusedTenants = [:]
-            try scenario.wait {
-                scenario.database.members[returning.instance]?.member.deletionsSeen == nil
-            }
+            try scenario.wait { returning.disk.texts["unrestored-tenants"] == nil }
             #expect(scenario.query(as: stalled) == [true, true])
+        }
+    }
+
+    @Test func `an ingester with a damaged list of unrestored tenants serves nothing`() throws {
+        try Scenario.play { scenario in
+            let ingester = scenario.ingesters[0]
+            ingester.crash()
+            ingester.disk.texts["unrestored-tenants"] = "version 1\n"
+            ingester.start()
+            try scenario.withoutFailures { scenario.wait(20) }
+            #expect(!ingester.isReady && scenario.logged("unrestored-tenants in the data") > 0)
+            ingester.crash()
+            ingester.disk.replace()
+            ingester.start()
+            try scenario.waitUntilReady()
         }
     }
 

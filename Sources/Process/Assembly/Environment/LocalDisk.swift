@@ -51,6 +51,9 @@ struct LocalDisk: ProcessDisk {
             throw Failure(path: path, code: cause.code.rawValue)
         }
     }
+
+    /// Syncs only the directory, because an atomic write of Foundation syncs the file before it renames it.
+    func syncTexts() throws { try LocalDirectory.sync(directory) }
 }
 
 extension LogIdentityFile: LogIdentity {}

@@ -23,6 +23,9 @@ package protocol ProcessDisk: Sendable {
 
     /// Replaces a small file as a whole; nil removes it, if it exists.
     func setText(_ text: String?, of name: String) throws
+
+    /// Makes the changes of ``setText(_:of:)`` survive a power failure.
+    func syncTexts() throws
 }
 
 /// A write-ahead log that can also be read; `FileLog` describes the calls.

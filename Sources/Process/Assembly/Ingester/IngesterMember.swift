@@ -12,6 +12,7 @@ internal import Telemetry
 final class IngesterMember: RingParticipant {
     private let node: IngesterNode
     private let name: InstanceFile
+    private let unrestored: UnrestoredTenantsFile
     private let gaps: LogGapWatch
     private let readiness: Readiness
     private let clock: any ProcessClock
@@ -28,6 +29,7 @@ final class IngesterMember: RingParticipant {
     init(
         node: IngesterNode,
         name: InstanceFile,
+        disk: any ProcessDisk,
         gaps: LogGapWatch,
         readiness: Readiness,
         clock: any ProcessClock,
@@ -35,6 +37,7 @@ final class IngesterMember: RingParticipant {
     ) {
         self.node = node
         self.name = name
+        unrestored = UnrestoredTenantsFile(on: disk, ingester: node.ingester, logger: logger)
         self.gaps = gaps
         self.readiness = readiness
         self.clock = clock
@@ -90,7 +93,7 @@ final class IngesterMember: RingParticipant {
 
     func setDeletionsSeen(_ number: Int64?) { node.ingester.setDeletionsSeen(number) }
 
-    var deletionsSeenByUnrestored: Int64? { node.ingester.deletionsSeenByUnrestored }
+    var hasUnrestoredTenants: Bool { !node.ingester.unrestoredTenants.isEmpty || unrestored.exists }
 
     func restore() async -> Bool {
         let before = Set(node.ingester.unrestoredTenants)
@@ -103,14 +106,9 @@ final class IngesterMember: RingParticipant {
         guard !(await reporting(node.ingester.flushForMissedDeletions).isAbandoned) else {
             return false
         }
-        let isRemoved = await removeMissedDeletions()
+        let isRemoved = await removeMissedDeletions(isLeaving: false)
         let after = Set(node.ingester.unrestoredTenants)
-        for tenant in after.subtracting(before).sorted() {
-            logger.warning(
-                "reads of a tenant are refused until its flush succeeds, because it may have deleted samples",
-                metadata: ["tenant": "\(tenant)"]
-            )
-        }
+        for tenant in after.subtracting(before).sorted() { logger.noteUnrestored(tenant) }
         for tenant in before.subtracting(after).sorted() {
             logger.info("reads of a tenant are accepted again", metadata: ["tenant": "\(tenant)"])
         }
@@ -119,7 +117,10 @@ final class IngesterMember: RingParticipant {
 
     func replayLog() async -> Bool {
         do {
-            if try await node.replay().isDamaged { gaps.noteDamage() }
+            try unrestored.load()
+            let isDamaged = try await node.replay().isDamaged
+            if isDamaged { gaps.noteDamage() }
+            unrestored.noteReplayed(isLogDamaged: isDamaged)
             return true
         } catch is CancellationError {
             // The process is stopping. The rest of the log is read at the next start.
@@ -135,7 +136,7 @@ final class IngesterMember: RingParticipant {
 
     func flushAll() async -> Bool {
         guard await reporting(node.ingester.flushAll).failures.isEmpty else { return false }
-        return await removeMissedDeletions()
+        return await removeMissedDeletions(isLeaving: true)
     }
 
     func flush(olderThan age: Int64) async {
@@ -169,13 +170,23 @@ final class IngesterMember: RingParticipant {
         }
     }
 
-    private func removeMissedDeletions() async -> Bool {
+    /// - Parameter isLeaving: Whether the ingester is leaving the ring. It then need not wait for its disk, because the
+    ///   database and the file keep the marks for the next run.
+    private func removeMissedDeletions(isLeaving: Bool) async -> Bool {
         do {
-            try await node.ingester.removeMissedDeletions()
+            let isLogged = try await node.ingester.removeMissedDeletions()
+            guard !isLeaving else {
+                if isLogged { try? unrestored.save() }
+                return true
+            }
+            guard isLogged else {
+                throw IngesterError.storageFailed(node.ingester.logFailure ?? "the log has failed")
+            }
+            try unrestored.save()
             return true
         } catch {
             logger.warning(
-                "deleted series are not removed from memory yet, trying again",
+                "missed deletions are not applied yet, trying again",
                 metadata: ["error": "\(error)"]
             )
             return false

@@ -15,7 +15,7 @@ final class StalledTenantsWarning: Sendable {
         let isRepeated = wasExceeded.exchange(isExceeded, ordering: .relaxed)
         guard isExceeded, !isRepeated else { return }
         logger.warning(
-            "flushes fail for more tenants than a heartbeat can name; if another ingester fails, queries of all tenants may wait for these flushes",
+            "flushes fail for more tenants than a heartbeat can name; if an ingester or its disk is lost, queries of all tenants count it as missing until these flushes succeed",
             metadata: ["tenants": "\(count)", "limit": "\(StalledFlushes.maximumTenants)"]
         )
     }

@@ -24,22 +24,44 @@ extension Ingester {
     /// The tenants whose reads are refused, because their samples from before the missed deletions are not flushed.
     package var unrestoredTenants: [TenantID] { missedDeletions.stalledTenants }
 
-    /// The newest deletion that all ``unrestoredTenants`` have seen; nil if there are no such tenants.
-    package var deletionsSeenByUnrestored: Int64? { missedDeletions.seenByStalled }
+    /// The marks of the ``unrestoredTenants``, which the next run needs; nil if there are no such tenants.
+    package var unrestoredText: String? { missedDeletions.text }
+
+    /// Takes over the ``unrestoredText`` of the previous run; call it before the replay.
+    ///
+    /// - Returns: false if the text is damaged; the log must not be replayed then.
+    package func resumeRestoring(from text: String) -> Bool {
+        flusher.publisher.missedDeletions.withLock { $0.load(text) }
+    }
+
+    /// Marks all samples of the ``unrestoredTenants``; call it if the replay has skipped damaged records.
+    package func forgetMarkedCuts() {
+        flusher.publisher.missedDeletions.withLock { $0.forgetCuts() }
+    }
 
     /// Flushes the samples that missed deletions may cover; call ``removeMissedDeletions()`` afterwards.
     ///
     /// While ``setDeletionsSeen(_:)`` is in force, this flushes all samples, and each tenant that fails becomes one of
-    /// the ``unrestoredTenants``. Otherwise it only retries the failed cuts of these tenants.
+    /// the ``unrestoredTenants``. Otherwise it only retries these tenants.
     package func flushForMissedDeletions() async -> FlushReport {
+        guard life.takesReads else { return FlushReport() }
         let missed = missedDeletions
-        guard missed.seenByAll != nil else {
-            let stalled = missed.stalledTenants.compactMap { heads.existing($0) }
+        let stalled = missed.stalledTenants.compactMap(heads.existing)
+        let report: FlushReport
+        if missed.seenByAll != nil {
+            report = await flushAll()
+        } else if missed.stalledTenants.contains(where: missed.needsCut) {
+            report = await flusher.flush(stalled, isUrgent: true) { _, _ in .max }
+        } else {
             return await flusher.flush(stalled, isUrgent: true) { _, _ in nil }
         }
-        let report = await flushAll()
-        for (tenant, _) in report.failures where !report.isAbandoned {
-            let cuts = pendingCuts(of: tenant)
+        // An abandoned flush may not have cut the samples of all tenants.
+        guard !report.isAbandoned else { return report }
+        // A mark can be tied to a cut only if a replay would restore that cut.
+        if log.failureReason == nil { try? await journal.wait(for: log.rotate()) }
+        let areCutsLogged = log.failureReason == nil && !Task.isCancelled
+        for tenant in report.failures.map(\.tenant) + missed.stalledTenants {
+            let cuts = areCutsLogged ? pendingCuts(of: tenant) : nil
             flusher.publisher.missedDeletions.withLock { $0.stall(tenant, pendingCuts: cuts) }
         }
         return report
@@ -49,9 +71,13 @@ extension Ingester {
     ///
     /// It skips the ``unrestoredTenants`` that are still not flushed, and lets the others be read again. It does nothing
     /// if the ingester has missed no deletion.
-    package func removeMissedDeletions() async throws {
+    ///
+    /// - Returns: false if the log has to record a flush or a removal, but has failed.
+    @discardableResult
+    package func removeMissedDeletions() async throws -> Bool {
         let missed = missedDeletions
-        guard life.takesReads else { return }
+        guard life.takesReads else { return true }
+        var needsLog = !missed.stalledTenants.isEmpty
         let tenants = Set(
             heads.all.map(\.tenant) + flusher.trimmer.forgottenTenants + missed.stalledTenants
         )
@@ -65,16 +91,19 @@ extension Ingester {
                 rules.concern(.memory)
             else { continue }
             if let head = heads.existing(tenant) { await removeDeleted(from: head, rules) }
+            needsLog = true
             if log.failureReason == nil { try await flusher.trimmer.trim(tenant) }
         }
         // Make the log's records of the flush durable. Otherwise a replay could flush the samples again without a mark.
         if missed.seenByAll != nil || !flushed.isEmpty, log.failureReason == nil {
             try await journal.wait(for: log.rotate())
         }
+        guard !needsLog || log.failureReason == nil else { return false }
         for tenant in flushed {
             let cuts = pendingCuts(of: tenant)
             flusher.publisher.missedDeletions.withLock { $0.release(tenant, pendingCuts: cuts) }
         }
+        return true
     }
 
     private func pendingCuts(of tenant: TenantID) -> [UInt64] {

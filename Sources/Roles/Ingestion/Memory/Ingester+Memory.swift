@@ -128,6 +128,7 @@ extension Ingester {
     /// merge the copies.
     public func relieveReplay() async -> FlushReport? {
         guard measureMemory() > marks.highMark else { return nil }
+        flusher.publisher.missedDeletions.withLock { $0.noteUnloggedCuts() }
         return await relieveMemory()
     }
 }

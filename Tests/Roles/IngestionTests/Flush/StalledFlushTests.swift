@@ -71,12 +71,12 @@ import Testing
         #expect(await ingester.flushAll().failures.map(\.tenant) == [stalled])
         try await restore()
         #expect(await [isReadable(.anonymous), isReadable(stalled)] == [true, false])
-        #expect(ingester.deletionsSeenByUnrestored == 7)
+        #expect(ingester.unrestoredTenants == [stalled])
 
         fixture.store.fail(for: [])
         try await restore()
         #expect(await isReadable(stalled))
-        #expect(ingester.deletionsSeenByUnrestored == nil)
+        #expect(ingester.unrestoredText == nil)
         // Only the blocks with samples from before the return are marked.
         for tenant in [.anonymous, stalled] {
             let blocks = fixture.store.blocks.filter { $0.record.tenant == tenant }

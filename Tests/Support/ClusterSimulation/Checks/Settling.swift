@@ -70,8 +70,10 @@ extension SimulatedCluster {
         // gap, or if two ingesters have missed deletions. All other queries must be answered now.
         let pauses = flushPauses
         let members = database.members.values.map(\.member)
-        let mayWait =
-            members.contains { $0.gap != nil } || members.count { $0.deletionsSeen != nil } > 1
+        let unrestored = machines.count {
+            $0.isRunning && $0.disk.texts["unrestored-tenants"] != nil
+        }
+        let mayWait = members.contains { $0.gap != nil } || unrestored > 1
         let asked = clients.filter { !mayWait || pauses[$0.tenant] == nil }
         ask(asked, "after all faults were repaired")
         guard failures.isEmpty, let end = pauses.values.max() else { return }

@@ -32,6 +32,8 @@ struct MountedDisk: ProcessDisk {
         disk.texts[name] = text
     }
 
+    func syncTexts() throws { try requireWritable(needsRoom: false) }
+
     private func requireWritable(needsRoom: Bool) throws {
         guard process.isAlive, !(needsRoom && disk.isFull) else {
             throw LogFailure(reason: "cannot write")
