@@ -1,4 +1,5 @@
 internal import AsyncHTTPClient
+internal import Foundation
 internal import NIOCore
 internal import NIOHTTP1
 package import OutgoingHTTP
@@ -35,13 +36,18 @@ package struct RuleServer: Sendable {
         _ = try await send(.POST, "/" + ServerURL.escaped(namespace), group, environment)
     }
 
+    /// Deletes a group.
+    ///
+    /// - Returns: The server's warnings, for example that a file keeps a group of this name in force.
     package func delete(
         _ group: String,
         from namespace: String,
         environment: [String: String]
-    ) async throws {
+    ) async throws -> [String] {
+        struct Response: Decodable { var warnings: [String]? }
         let path = "/\(ServerURL.escaped(namespace))/\(ServerURL.escaped(group))"
-        _ = try await send(.DELETE, path, nil, environment)
+        let body = try await send(.DELETE, path, nil, environment)
+        return (try? JSONDecoder().decode(Response.self, from: Data(body.utf8)))?.warnings ?? []
     }
 
     /// - Returns: The body of a successful response.

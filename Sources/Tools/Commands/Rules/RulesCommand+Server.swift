@@ -153,11 +153,8 @@ private struct RuleChange: CustomStringConvertible {
                 environment: environment
             )
         } else {
-            try await server.delete(
-                group,
-                from: namespace,
-                environment: environment
-            )
+            let warnings = try await server.delete(group, from: namespace, environment: environment)
+            for warning in warnings { RulesCommand.warn(warning) }
         }
     }
 

@@ -107,6 +107,12 @@ extension IntegrationTests.RuleTests {
         try mine.write(rules.replacing("one > 0", with: "one > 1"), to: "a.yml")
         let refused = try CommandRun(push)
         #expect(refused.status == 1 && refused.text.contains("rules.directory"), "\(refused.text)")
+        try mine.write("{namespace: shop, groups: []}", to: "a.yml")
+        let deleted = try CommandRun(push)
+        #expect(
+            deleted.status == 0 && deleted.text.contains("'g' stays in force"),
+            "\(deleted.text)"
+        )
         #expect(try engram.stop() == 0)
     }
 
