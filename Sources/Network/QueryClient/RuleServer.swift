@@ -38,7 +38,8 @@ package struct RuleServer: Sendable {
 
     /// Deletes a group.
     ///
-    /// - Returns: The server's warnings, for example that a file keeps a group of this name in force.
+    /// - Returns: The server's warnings, for example that the group stays active because a file in the server's
+    ///   `rules.directory` also defines it.
     package func delete(
         _ group: String,
         from namespace: String,

@@ -38,8 +38,8 @@ struct RuleChecks {
             // Delivery counts as failing if the process reports the time at which the failures began. Earlier versions
             // of Engram lack that metric, so for them a failed request together with waiting alerts counts as failing.
             //
-            // Also report a receiver that has waiting alerts but has never been sent one. This detects a host name that
-            // does not resolve, which never counts as a failed request.
+            // Also report a receiver that has waiting alerts but has never accepted one, even if no failure is counted.
+            // This happens, for example, while the first lookup of its host name is still running.
             let isFailing = since.map { $0 > 0 } ?? (count > 0 && value(failures) ?? 0 > 0)
             guard isFailing || (count > 0 && value(sent) ?? 0 == 0) else { return nil }
             let receiver = Self.receiver(labels["webhook"], labels["alertmanager"])

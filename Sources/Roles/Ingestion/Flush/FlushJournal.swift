@@ -150,7 +150,7 @@ struct FlushJournal {
         entries.removeAll { lost.contains($0.number) }
     }
 
-    // MARK: Time passes
+    // MARK: Database marks, expiry and deletion requests
 
     /// Records a new mark of the database; the check for lost blocks must already have run for the mark's term.
     ///

@@ -10,7 +10,7 @@ extension GroupQueue {
         }
     }
 
-    /// The earliest of the newest timestamps of a group's source tenants; nil if the ingesters report none.
+    /// Takes the newest timestamp of each source tenant, and returns the earliest; nil if the ingesters report none.
     ///
     /// A source that the ingesters no longer report after a restart counts with its last known timestamp.
     mutating func earliest(of newestSent: [TenantID: Int64], readBy key: RuleGroupKey) -> Int64? {
