@@ -178,6 +178,49 @@ import Testing
         }
     }
 
+    @Test(arguments: [false, true])
+    func `lost blocks that the database refuses affect only their tenant, and are stored later`(
+        restarts: Bool
+    ) throws {
+        try Scenario.play(settings: Self.real) { scenario in
+            let stalled = scenario.cluster.clients[1]
+            #expect(scenario.succeeds { await stalled.write(tries: 4) })
+            let standby = scenario.database.copy()
+            #expect(scenario.flush())
+            scenario.wait(10)
+            func storedSamples() -> Int {
+                scenario.database.liveRecords.filter { $0.tenant == stalled.tenant }.map(
+                    \.sampleCount
+                ).reduce(0, +)
+            }
+            let flushed = storedSamples()
+            for ingester in scenario.ingesters {
+                scenario.cluster.refusedTenants[ingester.name] = stalled.tenant
+            }
+            standby(scenario.database)
+            scenario.database.startServer(clockError: 0)
+            scenario.cluster.mayRecordLoss = true
+            scenario.wait(30)
+            // A plain restart of the database does not make the other tenants wait for these blocks again.
+            scenario.database.startServer(clockError: 0)
+            scenario.wait(3)
+            #expect(scenario.database.unchecked.isEmpty)
+            for ingester in scenario.ingesters where restarts {
+                ingester.crash()
+                ingester.start()
+                try scenario.waitUntilReady()
+            }
+            #expect(scenario.query() == [true, true])
+            #expect(scenario.cluster.figures[.lossWarning] == 0)
+            #expect(scenario.query(as: stalled) == [true, true])
+            #expect(scenario.cluster.figures[.lossWarning] > 0)
+            #expect(flushed > 0 && storedSamples() == 0)
+
+            scenario.cluster.refusedTenants = [:]
+            try scenario.wait(atMost: 10) { storedSamples() == flushed }
+        }
+    }
+
     @Test func `a gap that stays open does not make ingesters flush other tenants again`() throws {
         try play { scenario, _ in
             scenario.ingesters[0].crash()

@@ -31,7 +31,7 @@ public struct DataLoss: Sendable, Hashable {
         package static let deletionRepeated = Cause(rawValue: "deletion_repeated")
         /// The database lost blocks of an import or backfill.
         package static let importLost = Cause(rawValue: "import_lost")
-        /// The database may have lost an unconfirmed block, and the ingester that has its samples cannot flush them.
+        /// The database may have lost a block, and the ingester that still has its samples cannot store them again.
         package static let flushUnconfirmed = Cause(rawValue: "flush_unconfirmed")
 
         /// The cause as a clause for use in messages.

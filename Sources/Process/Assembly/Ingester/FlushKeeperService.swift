@@ -65,6 +65,12 @@ struct FlushKeeperService: Service {
                 ]
             )
         }
+        for (tenant, cause) in report.refusals.sorted(by: { $0.key < $1.key }) {
+            logger.error(
+                "the database has lost blocks of a tenant and refuses to store them again; trying again every second",
+                metadata: ["tenant": "\(tenant)", "error": "\(cause)"]
+            )
+        }
         for loss in report.losses {
             logger.error(
                 "the database has lost blocks or deletion requests that this ingester no longer keeps",

@@ -17,8 +17,8 @@ final class IngesterRingRecovery: RingRecovery {
         var reminder: Reminder
         /// The process uptime at which this ingester was last found to be missing from the ring.
         var absentAt: Int64?
-        /// The term in which flushes of unconfirmed blocks have last failed, and the number of these failures.
-        var failures = (term: "", count: 0)
+        /// The term in which flushes of unconfirmed blocks are failing, and the uptime at which the first one began.
+        var failing = (term: "", since: Int64(0))
     }
 
     private let builder: RoleBuilder
@@ -29,10 +29,6 @@ final class IngesterRingRecovery: RingRecovery {
 
     private static let fileName = "known-ingesters"
     private static let reminderInterval = Duration.seconds(600)
-    /// How often a flush of unconfirmed blocks is tried in each term, about once a second.
-    ///
-    /// The queries of all tenants wait for this flush, so a tenant whose flushes keep failing must not block it.
-    private static let flushAttempts = 15
 
     /// - Returns: nil if the store cannot lose commits while the process runs.
     init?(_ builder: RoleBuilder, control: MemberControl, ingester: Ingester) {
@@ -54,6 +50,14 @@ final class IngesterRingRecovery: RingRecovery {
         state = Mutex(State(saved: known, reminder: reminder))
     }
 
+    /// For how many milliseconds a failing flush of unconfirmed blocks is repeated in each term.
+    ///
+    /// The queries of all tenants wait for this flush, so a tenant whose flushes keep failing must not block it. The
+    /// time is shorter than the heartbeat timeout, after which other processes would record a loss for all tenants.
+    private var flushPatience: Int64 {
+        min(15_000, builder.settings.membership.heartbeatTimeout.milliseconds / 4)
+    }
+
     /// Saves any change to the known ingesters, and then compares them with the database.
     func listForgottenIngesters(in term: String) async throws {
         save()
@@ -62,13 +66,14 @@ final class IngesterRingRecovery: RingRecovery {
 
     func storeUnconfirmedBlocks(in term: String, mayLackCommits: Bool) async throws -> Bool {
         guard builder.settings.membership.replicationFactor > 1 else { return true }
+        let began = builder.clock.uptime
         guard let report = await ingester.flushUnconfirmed() else { return false }
         guard let failure = report.failures.first else { return true }
-        let count = state.withLock { state in
-            state.failures = (term, state.failures.term == term ? state.failures.count + 1 : 1)
-            return state.failures.count
+        let since = state.withLock { state in
+            if state.failing.term != term { state.failing = (term, began) }
+            return state.failing.since
         }
-        guard count >= Self.flushAttempts else { return false }
+        guard builder.clock.uptime - since >= flushPatience else { return false }
         guard mayLackCommits else { return true }
         for loss in ingester.unconfirmedFlushes { try await builder.store.record(loss) }
         builder.logger.error(

@@ -21,6 +21,10 @@ struct FlushJournal {
         ///
         /// A term is one run of the database server.
         var term: String?
+        /// The block's `deletionsSeen`, if the database has lost the block and keeps refusing it; otherwise nil.
+        ///
+        /// A loss is already recorded for such a block.
+        var refusedMark: Int64?
     }
 
     /// The maximum number of blocks that are remembered individually.
@@ -42,6 +46,8 @@ struct FlushJournal {
     private(set) var keptSize: Int
     private(set) var newestNumber: UInt64
     private let settings: FlushKeeper.Settings
+    /// The notes at the time when the database first refused to store a lost block again; nil if it refuses none.
+    private var notesAtRefusal: FlushNotes?
 
     init(_ contents: FlushArchiveContents, settings: FlushKeeper.Settings) {
         self.settings = settings
@@ -73,9 +79,13 @@ struct FlushJournal {
             notes.completeSince = nil
         }
         if isKept { keptSize += record.size }
-        for index in entries.indices {
-            guard keptSize > settings.maximumSize else { break }
-            if dropBytes(at: index) { evicted.append(entries[index].number) }
+        // Evict refused blocks last, because the archive has their only copy.
+        for isRefused in [false, true] {
+            for index in entries.indices {
+                guard keptSize > settings.maximumSize else { break }
+                guard (entries[index].refusedMark != nil) == isRefused else { continue }
+                if dropBytes(at: index) { evicted.append(entries[index].number) }
+            }
         }
         newestNumber += 1
         let entry = Entry(number: newestNumber, record: record, isKept: isKept, term: term)
@@ -98,6 +108,9 @@ struct FlushJournal {
     var notesToSave: FlushNotes {
         var notes = notes
         if entries.contains(where: { !$0.isKept }) { notes.completeSince = nil }
+        // After a restart, all blocks count as stored in the term of `known`. Keep the earlier term, so that the next run
+        // retries the refused blocks.
+        if let notesAtRefusal { notes.known = notesAtRefusal.known }
         return notes
     }
 
@@ -148,6 +161,12 @@ struct FlushJournal {
             entries[index].term = term
         }
         entries.removeAll { lost.contains($0.number) }
+    }
+
+    /// Records which blocks the database keeps refusing, with the ``Entry/refusedMark`` for each block's number.
+    mutating func noteRefused(_ marks: [UInt64: Int64]) {
+        for index in entries.indices { entries[index].refusedMark = marks[entries[index].number] }
+        notesAtRefusal = marks.isEmpty ? nil : notesAtRefusal ?? notes
     }
 
     // MARK: Database marks, expiry and deletion requests

@@ -29,6 +29,8 @@ public final class FlushKeeper: BlockStore {
         public var losses: [DataLoss] = []
         /// The latest error of the archive since the last report; nil if there was none.
         public var archiveFailure: String?
+        /// The error with which the database keeps refusing the lost blocks of a tenant, for each such tenant.
+        package var refusals: [TenantID: String] = [:]
     }
 
     private struct State {
@@ -44,6 +46,8 @@ public final class FlushKeeper: BlockStore {
         var checkedAt = Int64.max
         /// The report that accumulates across failed checks, and that the next successful check returns.
         var report = Report()
+        /// The number of consecutive checks that have failed to store any lost block.
+        var failedChecks = 0
     }
 
     private let instance: String
@@ -78,6 +82,8 @@ public final class FlushKeeper: BlockStore {
     ///
     /// Each call restarts the time for which queries wait for the recovery.
     private static let blocksPerNotice = 8
+    /// After this many checks have failed to store any lost block, the next one records a loss and succeeds.
+    private static let maximumFailedChecks = 5
     /// The minimum time in milliseconds between two saves of the notes, if only the latest database mark has changed.
     private static let saveInterval: Int64 = 10_000
 
@@ -281,28 +287,99 @@ public final class FlushKeeper: BlockStore {
         seenAtMost seen: Int64
     ) async throws {
         var lost: [FlushJournal.Entry] = []
-        for (index, entry) in try await absent(entries).enumerated() {
-            if index % Self.blocksPerNotice == 0 { try await noteWentBack() }
-            guard var block = try await read(entry) else {
+        var failures = Failures()
+        var newCount = 0
+        for entry in try await absent(entries) {
+            let tenant = entry.record.tenant
+            if entry.refusedMark == nil {
+                if newCount % Self.blocksPerNotice == 0 { try await noteWentBack() }
+                newCount += 1
+            }
+            // A block is read even if it is not sent, unless its archived copy already has a low enough mark.
+            if failures.errors[tenant] != nil, let mark = entry.refusedMark, mark <= seen {
+                failures.blocks.append((entry, mark))
+                continue
+            }
+            guard let block = try await read(entry, seenAtMost: seen) else {
                 lost.append(entry)
                 continue
             }
-            if block.deletionsSeen ?? 0 > seen {
-                block.deletionsSeen = seen
-                // Write the lowered `deletionsSeen` to the archived copy too, in case the database loses the block
-                // again.
-                await useArchive { [block] in try $0.write(block, number: entry.number) }
+            if failures.errors[tenant] == nil {
+                failures.errors[tenant] = try await failure(storing: block, in: term)
             }
-            try await store.publish(block)
-            storedAgain.increment()
-            state.withLock { $0.report.blocksStoredAgain += 1 }
+            if failures.errors[tenant] != nil {
+                failures.blocks.append((entry, block.deletionsSeen ?? 0))
+            }
         }
         try await record(FlushJournal.united(lost.map(\.record.loss)))
         let numbers = lost.map(\.number)
-        state.withLock {
-            $0.journal.noteFound(Set(entries.map(\.number)), lost: Set(numbers), in: term)
-        }
+        let checked = Set(entries.map(\.number)).subtracting(failures.blocks.map(\.entry.number))
+        state.withLock { $0.journal.noteFound(checked, lost: Set(numbers), in: term) }
         await useArchive { archive in for number in numbers { archive.remove(number: number) } }
+        try await tolerate(failures)
+    }
+
+    /// The lost blocks that one check could not store again.
+    private struct Failures {
+        var blocks: [(entry: FlushJournal.Entry, mark: Int64)] = []
+        /// The first error of each tenant; the tenant's later blocks are not sent.
+        var errors: [TenantID: StoreError] = [:]
+    }
+
+    /// Stores a lost block again, and returns the store's error if that fails.
+    ///
+    /// - Throws: The store's error if the term has ended.
+    private func failure(storing block: NewBlock, in term: String) async throws -> StoreError? {
+        do {
+            try await store.publish(block)
+        } catch let error as StoreError where history.currentTerm == term {
+            return error
+        }
+        storedAgain.increment()
+        state.withLock { state in
+            state.report.blocksStoredAgain += 1
+            state.failedChecks = 0
+        }
+        return nil
+    }
+
+    /// Fails the first checks that cannot store lost blocks, and then records a loss for the tenants of these blocks.
+    ///
+    /// The queries of all tenants wait for the check, so the blocks of one tenant must not make it fail for ever. Later
+    /// checks keep retrying these blocks.
+    private func tolerate(_ failures: Failures) async throws {
+        let new = failures.blocks.map(\.entry).filter { $0.refusedMark == nil }.map(\.record)
+        if let error = new.first.flatMap({ failures.errors[$0.tenant] }) {
+            let count = state.withLock { state in
+                state.failedChecks += 1
+                return state.failedChecks
+            }
+            guard count > Self.maximumFailedChecks else { throw error }
+            for loss in FlushJournal.united(new.map(\.loss)) {
+                try await losses.record(
+                    DataLoss(tenant: loss.tenant, range: loss.range, cause: .flushUnconfirmed)
+                )
+            }
+            state.withLock { $0.report.refusals = failures.errors.mapValues { "\($0)" } }
+        }
+        let marks = Dictionary(failures.blocks.map { ($0.entry.number, $0.mark) }) { first, _ in
+            first
+        }
+        state.withLock { state in
+            state.failedChecks = 0
+            state.journal.noteRefused(marks)
+        }
+    }
+
+    /// Reads the copy of a block, and lowers its `deletionsSeen` to `seen` if it is higher.
+    private func read(_ entry: FlushJournal.Entry, seenAtMost seen: Int64) async throws -> NewBlock?
+    {
+        guard var block = try await read(entry) else { return nil }
+        guard block.deletionsSeen ?? 0 > seen else { return block }
+        block.deletionsSeen = seen
+        // Write the lowered value to the archived copy too, in case the database loses the block again.
+        await useArchive { [block] in try $0.write(block, number: entry.number) }
+        return block
     }
 
     private func absent(_ entries: [FlushJournal.Entry]) async throws -> [FlushJournal.Entry] {

@@ -87,6 +87,19 @@ import Testing
         #expect(journal.losses(given: ["a": 0]) == [old.loss])
     }
 
+    @Test func `a refused block is evicted last, and the next run doubts it again`() {
+        var journal = journal(size: 25)
+        flush(record(at: 1), into: &journal)
+        journal.goBack(to: ["a": 0])
+        journal.noteRefused([1: 0])
+        _ = journal.advance(to: StoreMark(term: "b", progress: 2), covering: nil)
+        let evicted = [10, 10, 20].map { journal.add(record(at: 3, size: $0), in: "b").evicted }
+        #expect(evicted == [[], [2], [3, 1]])
+        #expect(journal.notesToSave.known?.term == "a")
+        journal.noteRefused([:])
+        #expect(journal.notesToSave.known?.term == "b")
+    }
+
     @Test func `traces are bounded, and every loss lies within what is reported`() throws {
         var journal = journal(duration: 0)
         for time: Int64 in 1...700 {
