@@ -149,7 +149,8 @@ let roles = layer("Roles") {
     fast(
         "Ingestion",
         [
-            "BlockFormat", "ClusterInterface", "HashRing", "HeadStorage", "MetricsModel",
+            "BlockFormat", "CHashing", "ClusterInterface", "HashRing", "HeadStorage",
+            "MetricsModel",
             "Scheduling", "Telemetry", "WriteAheadLog", metrics,
         ]
     )

@@ -8,7 +8,7 @@ final class UnrestoredTenantsFile: Sendable {
     struct Damaged: Error, CustomStringConvertible {
         var description: String {
             "the file \(UnrestoredTenantsFile.name) in the data directory is damaged or unreadable, so the log may hold "
-                + "samples that were deleted; make the file readable, or replace the disk with an empty one"
+                + "samples that were deleted; make the file readable, or replace the disk with an empty one; replacing it loses the samples that no other replica has"
         }
     }
 

@@ -1,3 +1,4 @@
+internal import CHashing
 internal import MetricsModel
 
 /// Records which samples of an ingester may be covered by deletions that were processed while it was away.
@@ -69,7 +70,6 @@ struct MissedDeletions: Sendable {
 /// The stalled tenants as text, which an ingester keeps on its disk; see `docs/design/deletions.md`.
 extension MissedDeletions {
     private static let header = "version 1"
-    private static let footer = "end"
 
     /// nil if no tenant is stalled.
     var text: String? {
@@ -80,7 +80,9 @@ extension MissedDeletions {
             }
             return ([tenant.name, "\(stall.seen)"] + (cuts ?? ["all"])).joined(separator: "\t")
         }
-        return ([Self.header] + lines + [Self.footer]).map { $0 + "\n" }.joined()
+        let body = ([Self.header] + lines).map { $0 + "\n" }.joined()
+        let checksum = Array(body.utf8).withUnsafeBytes { engram_xxh3_64($0.baseAddress, $0.count) }
+        return body + "checksum \(String(checksum, radix: 16))\n"
     }
 
     /// Takes over the stalled tenants of the previous run, and returns false if the text is damaged.
@@ -98,7 +100,7 @@ extension MissedDeletions {
             }
             stalls[tenant] = Stall(seen: seen, cuts: fields.dropFirst(2) == ["all"] ? nil : cuts)
         }
-        // The loop skips what it cannot parse, so compare the result with the text.
+        // The loop skips what it cannot parse, so compare the result with the text. This also verifies the checksum.
         return self.text == text
     }
 }

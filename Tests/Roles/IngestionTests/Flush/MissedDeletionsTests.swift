@@ -97,7 +97,10 @@ import WriteAheadLog
         next.ingester.finishReplay(ReplayOutcome())
         next.ingester.setLife(.active)
         _ = await next.ingester.flushForMissedDeletions()
-        #expect(next.ingester.unrestoredText == "version 1\nstalled\t7\tall\nend\n")
+        #expect(
+            next.ingester.unrestoredText
+                == "version 1\nstalled\t7\tall\nchecksum a24a093bb4d1fb84\n"
+        )
     }
 
     @Test func `a tenant keeps its marks while the log cannot record its flush`() async throws {
@@ -109,16 +112,24 @@ import WriteAheadLog
         #expect(text != nil && fixture.ingester.unrestoredText == text)
     }
 
-    @Test func `the text has a fixed format, and is refused if it is cut short`() {
-        let text = "version 1\na\t7\t3:7\t12:9\nb\t0\tall\nc\t5\nend\n"
+    @Test func `the text has a fixed format, and is refused if it is cut short or changed`() {
+        let text = "version 1\na\t7\t3:7\t12:9\nb\t0\tall\nc\t5\nchecksum a2ceb9ff9351234e\n"
         var missed = MissedDeletions()
         for length in 0..<text.count {
             let isRead = missed.load(String(text.prefix(length)))
             #expect(!isRead)
         }
+        for position in text.indices {
+            var changed = text
+            changed.replaceSubrange(position...position, with: text[position] == "8" ? "9" : "8")
+            let isRead = missed.load(changed)
+            #expect(!isRead)
+        }
         let isRead = missed.load(text)
         #expect(isRead && missed.text == text && missed.seen(by: .anonymous) == nil)
         missed.forgetCuts()
-        #expect(missed.text == "version 1\na\t7\tall\nb\t0\tall\nc\t5\tall\nend\n")
+        #expect(
+            missed.text == "version 1\na\t7\tall\nb\t0\tall\nc\t5\tall\nchecksum 84a35aa645b8bad2\n"
+        )
     }
 }
